@@ -148,6 +148,13 @@ const ErrorRow& error_row(Error error) {
   return rows[number];
 }
 
+std::optional<Error> decode_error(std::string_view message) {
+  for (const ErrorRow& row : rows) {
+    if (message.ends_with(row.message)) return row.error;
+  }
+  return std::nullopt;
+}
+
 Status to_status(Error error) {
   const ErrorRow& row = error_row(error);
   return {row.code, std::string(row.message)};

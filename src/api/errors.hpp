@@ -5,6 +5,7 @@
 
 #include <boost/system/error_code.hpp>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -121,6 +122,8 @@ struct ErrorRow {
 };
 [[nodiscard]] std::span<const ErrorRow> error_table();  // in the order of the enumeration
 [[nodiscard]] const ErrorRow& error_row(Error error);
+// Returns the error of the table with whose text `message` ends. etcd's API identifies its errors only by these texts.
+[[nodiscard]] std::optional<Error> decode_error(std::string_view message);
 
 // A refusal on its way to a client. `message` may carry data (sizes, positions), so it owns its text. If it is one of
 // the table's, clients compare it, so any further explanation goes into `reason`, a field that they do not know.

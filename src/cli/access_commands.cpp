@@ -42,7 +42,7 @@ int run_auth_enable(const Line& line) {
   const client::Target target = connect(line);
   client::Outcome outcome = call_auth(target, "AuthEnable", AuthEmptyRequest());
   // As etcdctl does, it gives root its role.
-  if (outcome.problem.ends_with(api::error_row(api::Error::root_role_missing).message)) {
+  if (outcome.error == api::Error::root_role_missing) {
     AuthRoleAddRequest role;
     role.set_name("root");
     (void)call_auth(target, "RoleAdd", role);
@@ -243,14 +243,14 @@ int run_peers_status(const Line& line) {
   if (line.output != Output::simple) return finish(line, body);
   const auto rows = status::parse_member_table(body).value_or(std::vector<status::MemberRow>());
   const auto is_shut = [](const status::MemberRow& row) {
-    return row.peer_tls == "closed" || row.role == "unreachable";
+    return row.peer_tls == status::PeerTls::closed || row.role == status::MemberRole::unreachable;
   };
   std::string text = !rows.empty() && std::ranges::all_of(rows, is_shut) ? "closed: members must use TLS\n"
                                                                          : "open: members may use plain text\n";
   for (const status::MemberRow& row : rows) {
-    const bool lacks_tls = row.peer_tls.empty() || row.peer_tls == "off";
-    const std::string state = lacks_tls ? "has no secret and no certificate" : row.peer_tls;
-    text += "  " + row.name + ": " + (row.role == "unreachable" ? row.reason : state) + "\n";
+    const bool lacks_tls = row.peer_tls == status::PeerTls::unreported || row.peer_tls == status::PeerTls::off;
+    const std::string state = lacks_tls ? "has no secret and no certificate" : std::string(describe(row.peer_tls));
+    text += "  " + row.name + ": " + (row.role == status::MemberRole::unreachable ? row.reason : state) + "\n";
   }
   return finish(line, text);
 }

@@ -48,7 +48,7 @@ std::string body_of(const Line& line, client::Outcome outcome, std::string_view 
 }
 
 client::Outcome with_hint_for_earlier(client::Outcome outcome, std::string_view what, std::string_view version) {
-  if (outcome.problem.ends_with("404 page not found")) {
+  if (outcome.is_unknown_path) {
     outcome.problem =
         "this member is of an earlier version: " + std::string(what) + " needs " + std::string(version) + " or later";
     outcome.is_explained = true;

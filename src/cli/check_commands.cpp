@@ -29,7 +29,7 @@ client::Outcome ask_for_reports(client::Target& target, bool begins) {
     const client::Endpoint& endpoint = target.endpoints.front();
     client::Outcome one = client::call({{endpoint}}, request, target.deadline());
     if (one.is_done()) return one;
-    if (one.problem.ends_with("404 page not found")) {
+    if (one.is_unknown_path) {
       one.problem = describe(endpoint) +
                     ": this member is of an earlier version, which has no check; `etcdctl endpoint hashkv --cluster` "
                     "compares such members";

@@ -113,7 +113,7 @@ class Session {
     const auto deadline = target_.deadline();
     while (true) {
       const auto outcome = call(target_, request_of(reading("/etcdserverpb.Lease/LeaseRevoke"), request), deadline);
-      if (outcome.is_done() || outcome.problem.ends_with("etcdserver: requested lease not found")) return exit;
+      if (outcome.is_done() || outcome.error == api::Error::lease_not_found) return exit;
       if (!outcome.is_retryable || Clock::now() + retry_pause >= deadline) {
         return complain(exit != 0 ? exit : EtcdctlExit::error, outcome.problem +
                                                                    "\n  The key was not given back; it is free in " +

@@ -131,9 +131,9 @@ std::string format_members(Output output, const std::vector<status::MemberRow>& 
   if (has_reason) header.emplace_back("REASON");
   std::vector<std::vector<std::string>> rows;
   for (const auto& m : members) {
-    rows.push_back({or_dash(m.name), base::to_hex(m.id), m.role, std::to_string(m.term), std::to_string(m.commit_index),
-                    std::to_string(m.applied_index), m.address, or_dash(m.log_strategy), or_dash(m.reactor),
-                    m.healthy ? "yes" : "no"});
+    rows.push_back({or_dash(m.name), base::to_hex(m.id), std::string(describe(m.role)), std::to_string(m.term),
+                    std::to_string(m.commit_index), std::to_string(m.applied_index), m.address, or_dash(m.log_strategy),
+                    or_dash(m.reactor), m.healthy ? "yes" : "no"});
     if (has_zone) rows.back().push_back(or_dash(m.zone));
     if (has_sick) rows.back().push_back(or_dash(std::string(base::row_of(m.symptom).name)));
     if (has_reason) rows.back().push_back(m.reason + standing_text(m));

@@ -18,15 +18,16 @@ constexpr auto first_blob_limit = std::chrono::minutes(5);
 struct DownloadProblem {
   std::string text;
   bool is_refusal = false;  // every member would say the same
+  bool has_no_leader = false;
 };
 
 DownloadProblem refusal_in(unsigned status, const std::string& body) {
   const auto error = client::error_in(body);
   const client::ServerAnswer answer =
       client::judge_answer(false, status == 200 ? 500 : status, error ? error->json : body);
-  const bool needs_user = answer.message.find("user name is empty") != std::string::npos;
+  const bool needs_user = answer.error == api::Error::user_name_empty;
   return {answer.message + (needs_user ? "; where auth is enabled, it needs --user root" : ""),
-          answer.meaning == client::AnswerMeaning::refused};
+          answer.meaning == client::AnswerMeaning::refused, answer.error == api::Error::no_leader};
 }
 
 std::optional<DownloadProblem> read_blobs(client::HttpStream& stream, std::chrono::milliseconds silence_max,
@@ -95,7 +96,7 @@ Downloaded download_snapshot(const client::Target& client, Leader leader, const 
     const auto problem = download_from(*endpoint, client.timeout, sink, progress, done);
     if (!problem) return done;
     if (problem->is_refusal) throw base::FatalError(base::ExitCode::corrupt, done.endpoint + ": " + problem->text);
-    if (needs_leader && leader == Leader::preferred && problem->text.find("no leader") != std::string::npos) {
+    if (needs_leader && leader == Leader::preferred && problem->has_no_leader) {
       attempts.push_back({endpoint, false});
     } else {
       problems += (problems.empty() ? "" : "; ") + done.endpoint + ": " + problem->text;

@@ -64,10 +64,15 @@ Outcome judge(const std::string& place, const Request& request, HttpAnswer answe
   }
   auto& reply = std::get<HttpReply>(answer);
   ServerAnswer judged = judge_answer(request.is_write, reply.status, reply.body);
-  if (is_anonymous(reply)) judged.message += "; where auth is enabled, a command needs --user";
+  if (judged.error == api::Error::user_name_empty) judged.message += "; where auth is enabled, a command needs --user";
   if (judged.meaning == AnswerMeaning::success) return {Fate::done, std::move(reply.body)};
-  return {judged.meaning == AnswerMeaning::outcome_unknown ? Fate::unknown : Fate::refused, "",
-          place + ": " + judged.message, judged.meaning == AnswerMeaning::try_another};
+  return {judged.meaning == AnswerMeaning::outcome_unknown ? Fate::unknown : Fate::refused,
+          "",
+          place + ": " + judged.message,
+          judged.meaning == AnswerMeaning::try_another,
+          false,
+          judged.error,
+          judged.is_unknown_path};
 }
 
 }  // namespace
@@ -79,6 +84,7 @@ Outcome call(const Target& target, const Request& request, Clock::time_point dea
     if (!one.is_retryable) return one;
     if (one.fate != Fate::unreachable) all.fate = one.fate;
     all.problem.append(all.problem.empty() ? "" : "; ").append(one.problem);
+    all.error = one.error;
     all.is_explained = all.is_explained && one.is_explained;
     if (Clock::now() >= deadline) break;
   }

@@ -23,10 +23,12 @@ enum class Fate : std::uint8_t {
 
 struct Outcome {
   Fate fate = Fate::done;
-  std::string body{};         // when it is done
-  std::string problem{};      // one line otherwise
-  bool is_retryable = false;  // no endpoint serves it now; nothing was changed
-  bool is_explained = false;  // the problem has its next step
+  std::string body{};                 // when it is done
+  std::string problem{};              // one line otherwise
+  bool is_retryable = false;          // no endpoint serves it now; nothing was changed
+  bool is_explained = false;          // the problem has its next step
+  std::optional<api::Error> error{};  // Set if the last server that was asked has answered with one of etcd's errors.
+  bool is_unknown_path = false;       // The server has no such page, usually because it runs an earlier version.
 
   [[nodiscard]] bool is_done() const { return fate == Fate::done; }
 };

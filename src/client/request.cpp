@@ -44,7 +44,8 @@ std::string prefix_range_end(std::string_view prefix) {
 ServerAnswer judge_answer(bool is_write, unsigned status, std::string_view body) {
   if (status == 200) return {AnswerMeaning::success, ""};
   const auto [message, reason] = refusal_of(status, body);
-  ServerAnswer answer{AnswerMeaning::refused, reason.empty() ? message : message + ": " + reason};
+  ServerAnswer answer{AnswerMeaning::refused, reason.empty() ? message : message + ": " + reason,
+                      api::decode_error(message), status == 404 && message.ends_with("404 page not found")};
   // These refusals come before anything is proposed, and another member can still serve the request.
   static constexpr std::string_view refused_here_only[] = {
       "etcdserver: no leader", "etcdserver: not leader", "etcdserver: too many requests",

@@ -4,8 +4,11 @@
 
 #include <boost/json/object.hpp>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "api/errors.hpp"
 
 namespace whitewater::client {
 
@@ -31,7 +34,9 @@ enum class AnswerMeaning : std::uint8_t {
 
 struct ServerAnswer {
   AnswerMeaning meaning = AnswerMeaning::success;
-  std::string message;  // the server's own words, unless it is a success
+  std::string message;                // the server's own words, unless it is a success
+  std::optional<api::Error> error{};  // Set if the message is one of etcd's errors.
+  bool is_unknown_path = false;       // The server has no such page, usually because it runs an earlier version.
 };
 
 // What an HTTP answer means for a read or a write. An answer to a write counts as a refusal only if the server is known

@@ -6,12 +6,26 @@ namespace whitewater::kv {
 namespace {
 
 constexpr std::uint8_t standby_record_kind = 8;
+// Stores and logs hold these bytes at the end of a reason, so they are part of the format and must not be reworded.
+constexpr std::string_view forced_then_fenced_marker = ". The source has come back, and was fenced";
 
 struct StandbyFlag {
   enum : std::uint8_t { is_loading = 1, was_whole = 2, forwards = 4, all = 7 };
 };
 
 }  // namespace
+
+Promotion StandbyState::promotion() const {
+  if (phase == StandbyPhase::forced) return Promotion::forced_without_fence;
+  if (phase != StandbyPhase::promoted) return Promotion::none;
+  if (reason.empty()) return Promotion::planned;
+  return reason.ends_with(forced_then_fenced_marker) ? Promotion::forced_then_fenced : Promotion::forced_from_diverged;
+}
+
+std::string encode_forced_then_fenced(std::string_view reason) {
+  const std::string_view kept = reason.substr(0, StandbyState::reason_bytes_max - forced_then_fenced_marker.size());
+  return std::string(kept).append(forced_then_fenced_marker);
+}
 
 std::string_view describe(StandbyPhase phase) {
   constexpr std::array<std::string_view, 8> names{"none",    "following", "holding", "fenced",

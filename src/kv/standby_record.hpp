@@ -26,6 +26,16 @@ enum class StandbyPhase : std::uint8_t {
   promoted,
 };
 
+// How a standby was promoted. The record has no field for this, so StandbyState::promotion() decodes it from the phase
+// and the reason.
+enum class Promotion : std::uint8_t {
+  none,
+  planned,               // The source was fenced first, so no write is missing.
+  forced_without_fence,  // The source could not be fenced, and will be fenced if it comes back.
+  forced_then_fenced,    // The source came back after a forced promotion, and was fenced then.
+  forced_from_diverged,  // The source has another history and may serve other clients, so it is never fenced.
+};
+
 // The source at a load. Each later revision of that cluster takes a later entry of its Raft log.
 struct SourceMark {
   std::uint64_t cluster = 0;
@@ -57,8 +67,13 @@ struct StandbyState {
   [[nodiscard]] bool is_promoting() const { return phase == StandbyPhase::holding || phase == StandbyPhase::fenced; }
   // No key and no lease changes by this cluster's own decision.
   [[nodiscard]] bool is_frozen() const { return is_standby() || !fences.empty(); }
+  [[nodiscard]] Promotion promotion() const;
+  [[nodiscard]] bool was_forced() const { return promotion() > Promotion::planned; }
   bool operator==(const StandbyState&) const = default;
 };
+
+// Returns the reason to store with the phase `promoted` so that it decodes as Promotion::forced_then_fenced.
+[[nodiscard]] std::string encode_forced_then_fenced(std::string_view reason);
 
 [[nodiscard]] std::string_view describe(StandbyPhase phase);
 

@@ -137,6 +137,7 @@ void fields(auto& io, Is<Report> auto& report) {
   io.small(report.condition, Condition::whole, Condition::left_alone);
   io.text(report.damage, report_text_bytes_max);
   io.text(report.remedy, report_text_bytes_max);
+  if constexpr (std::is_same_v<decltype(io), Reader&>) report.remedy_kind = decode_remedy_kind(report.remedy);
   io.number(report.copied_bytes);
   io.number(report.store_bytes);
   io.number(report.repairs_in_a_day);

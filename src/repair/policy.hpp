@@ -1,6 +1,7 @@
 // Policy: whether a member may mend itself from others. Pure; its owner keeps it current.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -19,7 +20,15 @@ struct Policy {
 struct Standing {
   Condition condition = Condition::mending;
   std::string remedy;
+  RemedyKind remedy_kind = RemedyKind::other;
   bool operator==(const Standing&) const = default;
+
+  // Sets the kind and appends its marker to the text, so that other members can decode the kind.
+  void add(RemedyKind kind) {
+    remedy_kind = kind;
+    remedy.resize(std::min(remedy.size(), report_text_bytes_max - marker_of(kind).size() - 2));
+    remedy.append(remedy.empty() ? "" : "; ").append(marker_of(kind));
+  }
 };
 
 [[nodiscard]] inline Standing asking_the_others() { return {Condition::mending, "asking the other members"}; }

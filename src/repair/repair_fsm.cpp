@@ -146,6 +146,7 @@ void RepairFsm::describe(base::Instant now, Report& report) const {
   }
   report.condition = standing.condition;
   report.remedy = std::move(standing.remedy);
+  report.remedy_kind = standing.remedy_kind;
 }
 
 bool RepairFsm::is_leaderless(base::Instant now) const {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "base/ids.hpp"
+#include "repair/remedy.hpp"
 
 namespace whitewater::repair {
 
@@ -43,7 +44,8 @@ struct PassReport {
 struct Report {
   Condition condition = Condition::whole;
   std::string damage;  // what and where, a sentence without a full stop; while whole: the last one that was mended
-  std::string remedy;  // what the repair does now, or what is missing; while whole, see base::remedy_log_file
+  std::string remedy;  // What the repair is doing now, or what it is waiting for. Only people read this text.
+  RemedyKind remedy_kind = RemedyKind::other;
   std::uint64_t copied_bytes = 0;  // of a store that is being copied
   std::uint64_t store_bytes = 0;   // what that copy will take; 0: none is under way
   std::uint32_t repairs_in_a_day = 0;

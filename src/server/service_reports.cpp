@@ -12,7 +12,7 @@ namespace {
 
 std::string service_status_of(const Facts& facts) {
   const std::string reason = unreadiness_of(facts);
-  return reason.empty() ? "ready, " + row_of(facts).role : "not ready: " + reason;
+  return reason.empty() ? "ready, " + std::string(describe(row_of(facts).role)) : "not ready: " + reason;
 }
 
 bool passes_livez(const Facts& facts) {

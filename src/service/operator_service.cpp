@@ -82,7 +82,7 @@ net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequ
   // Members ask each other for this, and have nothing to prove themselves with before the cluster is closed.
   const auto* table = std::get_if<status::MemberTablePage>(&request->page);
   const bool is_own_row = table != nullptr && table->is_own_row;
-  if (is_own_row && view_.own_row().peer_tls != "closed") co_return std::nullopt;
+  if (is_own_row && view_.own_row().peer_tls != status::PeerTls::closed) co_return std::nullopt;
   if (stands_in_for_login(*request)) co_return std::nullopt;
   if (check != nullptr) co_return co_await host_.guard().admit(caller, administrator("Check"));
   co_return co_await host_.guard().admit(caller, any_user(request->path));

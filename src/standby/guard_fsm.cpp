@@ -15,21 +15,19 @@ using Contact = KeptLeases::Contact;
 // For so long a lifted fence lets the source take writes.
 constexpr base::Duration fence_look_interval = base::milliseconds(200);
 constexpr base::Duration sample_interval = base::seconds(1);
-// The store's record has no field for this, so it is the end of the reason of a forced promotion.
-constexpr std::string_view fenced_later = ". The source has come back, and was fenced";
 
 }  // namespace
 
 bool guards_source(const kv::StandbyState& state) {
-  if (state.phase != kv::StandbyPhase::promoted) return state.phase == kv::StandbyPhase::forced;
-  return state.reason.empty() || state.reason.ends_with(fenced_later);
+  const kv::Promotion promotion = state.promotion();
+  return promotion != kv::Promotion::none && promotion != kv::Promotion::forced_from_diverged;
 }
 
 Action GuardFsm::next(base::Instant now, const kv::Store& store) {
   const kv::StandbyState& state = store.standby();
   const std::uint64_t id = fence_id(cluster_, state.attempts);
   if (state.phase == kv::StandbyPhase::forced && (has_other_history_ || fence_ == Fence::raised)) {
-    const std::string reason = has_other_history_ ? "" : state.reason + std::string(fenced_later);
+    const std::string reason = has_other_history_ ? "" : kv::encode_forced_then_fenced(state.reason);
     return action::Propose{{kv::encode_step(kv::ChangePhase{kv::StandbyPhase::promoted, 0, reason})}};
   }
   if (has_other_history_) kept_.set_contact(now, Contact::gone);
@@ -100,8 +98,7 @@ std::string GuardFsm::describe_source(const kv::StandbyState& state) const {
   if (failure_)
     return "the fence cannot be watched: " + failure_->text + ". If the source is stopped, remove source_endpoints";
   if (fence_ != Fence::raised) return "the fence has not been seen yet";
-  if (state.reason.empty() || source_revision_ <= state.revision)
-    return "the source is fenced, and still runs; stop it";
+  if (!state.was_forced() || source_revision_ <= state.revision) return "the source is fenced, and still runs; stop it";
   return fmt::format(
       "the source is fenced, and still runs. It has the missing revisions {} to {}; save what you need, and stop it",
       state.revision + 1, source_revision_);
@@ -118,7 +115,7 @@ std::string GuardFsm::problem(base::Instant now, const kv::Store& store) const {
         "somebody has lifted the source's fence (times: {}), and this cluster raises it again. Stop the source",
         lifted_count_));
   }
-  if (state.reason.empty() && source_revision_ > state.revision) {
+  if (!state.was_forced() && source_revision_ > state.revision) {
     problems.push_back(
         fmt::format("the source has changed after the promotion, and this cluster lacks its revisions {0} to {1}. "
                     "`etcdctl watch --prefix '' --rev {0}` there shows them",

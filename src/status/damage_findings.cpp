@@ -3,25 +3,22 @@
 #include <utility>
 
 #include "base/advice.hpp"
-#include "base/remedies.hpp"
 
 namespace whitewater::status {
 namespace {
 
-constexpr std::pair<std::string_view, std::string_view> steps_by_remedy[] = {
-    {base::remedy_volume_full,
+using repair::RemedyKind;
+
+constexpr std::pair<RemedyKind, std::string_view> steps_by_remedy[] = {
+    {RemedyKind::volume_full,
      "free space on the damaged member's volume, or enlarge it. The repair then goes on by itself, without a restart"},
-    {base::remedy_reads_again, "wait, and do not restart it: it is ready again if all data reads back whole"},
-    {base::remedy_alone,
+    {RemedyKind::reads_again, "wait, and do not restart it: it is ready again if all data reads back whole"},
+    {RemedyKind::alone,
      "do not restart it: it serves what it can read, and would not start with lasting damage. Once its disk works, "
      "`whitewater check` reads all data again. Only if that still finds damage: keep the disk, and restore the backup "
      "elsewhere. The runbook WhitewaterMemberDamaged has the steps"},
-    {base::remedy_log_file, "wait: it serves meanwhile. Look at its disk and the kernel's log (`dmesg`)"},
-    {base::remedy_needs_restart, "look at its disk and the kernel's log (`dmesg`), then restart it. No data is lost"}};
-
-bool says(const repair::Report& report, std::string_view remedy) {
-  return report.remedy.find(remedy) != std::string::npos;
-}
+    {RemedyKind::log_file, "wait: it serves meanwhile. Look at its disk and the kernel's log (`dmesg`)"},
+    {RemedyKind::needs_restart, "look at its disk and the kernel's log (`dmesg`), then restart it. No data is lost"}};
 
 std::string period_text(std::uint64_t seconds) {
   if (seconds < 120) return std::to_string(seconds) + " s";
@@ -82,7 +79,7 @@ void add_scrub(const DoctorInput::Damage& damage, std::vector<Finding>& findings
 }  // namespace
 
 repair::Condition condition_of(const repair::Report& report) {
-  return says(report, base::remedy_log_file) ? repair::Condition::mending : report.condition;
+  return report.remedy_kind == RemedyKind::log_file ? repair::Condition::mending : report.condition;
 }
 
 std::string damage_text(const repair::Report& report) {
@@ -97,8 +94,8 @@ std::string damage_text(const repair::Report& report) {
 }
 
 std::string damage_step(const repair::Report& report) {
-  for (const auto& [remedy, step] : steps_by_remedy) {
-    if (says(report, remedy)) return std::string(step);
+  for (const auto& [kind, step] : steps_by_remedy) {
+    if (report.remedy_kind == kind) return std::string(step);
   }
   switch (report.condition) {
     case repair::Condition::whole:
@@ -129,12 +126,13 @@ void add_damage(const DoctorInput& input, std::vector<Finding>& findings) {
       add_repairs(other.name, *other.report, findings);
       continue;
     }
-    const bool needs_nobody = condition == repair::Condition::mending && !says(*other.report, base::remedy_volume_full);
+    const bool needs_nobody =
+        condition == repair::Condition::mending && other.report->remedy_kind != RemedyKind::volume_full;
     findings.push_back({needs_nobody ? Severity::warning : Severity::problem, damage_subject,
                         other.name + ": " + damage_text(*other.report), damage_step(*other.report)});
   }
   if (!input.health.damage.empty()) return;
-  if (says(input.damage.own, base::remedy_log_file)) {
+  if (input.damage.own.remedy_kind == RemedyKind::log_file) {
     findings.push_back(
         {Severity::warning, damage_subject, damage_text(input.damage.own), damage_step(input.damage.own)});
     return;

@@ -35,6 +35,7 @@ void fields(Fields& io, repair::Report& report) {
   io.choice("condition", report.condition, condition_names, repair::Condition::stuck);
   io("damage", report.damage);
   io("remedy", report.remedy);
+  if (io.is_reading()) report.remedy_kind = repair::decode_remedy_kind(report.remedy);
   io("copied_bytes", report.copied_bytes);
   io("store_bytes", report.store_bytes);
   io("repairs_in_a_day", report.repairs_in_a_day);

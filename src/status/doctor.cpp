@@ -110,7 +110,7 @@ constexpr CheckRow check_rows[] = {
 // Without a majority nobody can be elected, and no member can be added or removed. Does nothing while there is one.
 void explain_lost_majority(const DoctorInput& in, Finding& finding) {
   const auto votes = [](const DoctorInput::Peer& peer) {
-    return peer.is_reachable && peer.role != "learner" && peer.role != "damaged";
+    return peer.is_reachable && peer.role != MemberRole::learner && peer.role != MemberRole::damaged;
   };
   const auto others = static_cast<std::size_t>(std::count_if(in.peers.begin(), in.peers.end(), votes));
   const std::size_t answering = others + (in.health.member == Standing::voter ? 1 : 0);
@@ -163,7 +163,8 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     if (std::find(told.begin(), told.end(), result.error) != told.end()) continue;
     told.push_back(result.error);
     Finding finding{Severity::problem, "process", result.error, {}};
-    if (result.error == standby_loading_text || result.error == in.health.staleness) continue;  // add_standby() says it
+    // add_standby() reports these two.
+    if (result.obstacle == Obstacle::standby_loading || result.obstacle == Obstacle::stale_standby) continue;
     if (result.name == "data_corruption" && in.health.damage.empty() && in.health.serving.is_fenced) {
       finding.about = standby_subject;
       finding.next_step = fence_step;
@@ -180,9 +181,9 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     } else if (in.health.phase == StartupPhase::serving && in.health.serving.is_outranked) {
       finding.about = bootstrap_subject;
       finding.next_step = "`whitewater members` at both shows who belongs to which";
-    } else if (result.error == waits_for_auth_text) {
+    } else if (result.obstacle == Obstacle::enabling_auth) {
       finding.next_step = "wait. If it stays so, the line `auth is not enabled yet` in this member's log has the cause";
-    } else if (result.error == in.health.overload) {
+    } else if (result.obstacle == Obstacle::overloaded) {
       finding.about = clients_subject;
       finding.text += "; the largest client is " + in.clients.largest;
       finding.next_step = crowd_step;
@@ -508,7 +509,7 @@ void add_peers(const DoctorInput& in, const AbsentMembers& absent, Findings& fin
   }
 }
 
-std::vector<std::string> names_with_role(const DoctorInput& in, std::string_view role) {
+std::vector<std::string> names_with_role(const DoctorInput& in, MemberRole role) {
   std::vector<std::string> names;
   if (in.role == role) names.push_back(in.name);
   for (const auto& peer : in.peers) {
@@ -537,12 +538,12 @@ void add_wanted(const DoctorInput& in, Findings& findings) {
   // The number of voters is kept odd and has a limit. Further members hold the data without a vote.
   const std::uint64_t voters_most = std::min(in.members_wanted, in.max_voters);
   const std::uint64_t voters = voters_most % 2 == 0 ? voters_most - 1 : voters_most;
-  const auto learners = names_with_role(in, "learner");
+  const auto learners = names_with_role(in, MemberRole::learner);
   if (learners.size() > in.members_wanted - voters) {
     found.push_back({Severity::problem, members_subject, "without a vote: " + joined(learners),
                      "learners that keep up vote within seconds; `whitewater membership history` tells what happened"});
   }
-  const auto leaders = names_with_role(in, "leader");
+  const auto leaders = names_with_role(in, MemberRole::leader);
   if (leaders.size() != 1) {
     found.push_back({Severity::problem, members_subject,
                      leaders.empty() ? "nobody says that it leads" : "several say that they lead: " + joined(leaders),

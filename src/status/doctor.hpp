@@ -15,6 +15,7 @@
 #include "repair/report.hpp"
 #include "status/health.hpp"
 #include "status/history.hpp"
+#include "status/member_state.hpp"
 #include "status/placement.hpp"
 #include "status/standby.hpp"
 
@@ -84,7 +85,7 @@ struct DoctorInput {
   struct Peer {
     std::string name;
     std::string address;
-    std::string role;  // "leader", "follower", "learner", ... by its own word
+    MemberRole role = MemberRole::unreported;
     bool is_reachable = false;
     std::string reason;                           // why not reachable, or not ready
     std::optional<std::int64_t> clock_offset_ms;  // its clock minus this one's, to about 250 ms
@@ -110,7 +111,7 @@ struct DoctorInput {
     std::string warning{};            // a warning about the certificates in use
   };
   struct Security {
-    std::string peer_tls;  // MemberRow::peer_tls; empty: not known
+    PeerTls peer_tls = PeerTls::unreported;
     Certificate of_members;
     std::string without_tls;       // members that have not shown their credentials to this one
     std::string distrust;          // the peer that a dial has failed at a moment ago, and why
@@ -151,7 +152,7 @@ struct DoctorInput {
   };
   std::string name;
   std::string address;
-  std::string role;          // as a peer's
+  MemberRole role = MemberRole::unreported;
   std::string stateful_set;  // that this member's pod is of, by its name; empty: its name has no ordinal
   std::optional<std::uint32_t> ordinal;
   HealthInput health;

@@ -28,13 +28,14 @@ struct Check {
   CheckFunction function = nullptr;
   std::array<Obstacle, obstacles_per_check_max> obstacles{};
 
-  [[nodiscard]] Text run(const HealthInput& in) const {
-    if (function != nullptr) return function(in);
+  [[nodiscard]] CheckResult result(const HealthInput& in) const {
+    if (function != nullptr) return {name, function(in)};
     for (const Obstacle obstacle : obstacles) {
-      if (Text text = report_of(obstacle, in); !text.empty()) return text;
+      if (Text text = report_of(obstacle, in); !text.empty()) return {name, std::move(text), obstacle};
     }
-    return {};
+    return {name, {}};
   }
+  [[nodiscard]] Text run(const HealthInput& in) const { return result(in).error; }
 };
 
 Text check_event_loop(const HealthInput& in) {
@@ -188,7 +189,7 @@ std::vector<CheckResult> run_probe(const Probe& probe, const HealthInput& input)
   const auto run = [&](const Check& check) {
     if (!probe.only.empty() && check.name != probe.only) return;
     if (contains(probe.excluded, check.name)) return;
-    results.push_back({check.name, check.run(input)});
+    results.push_back(check.result(input));
   };
   for (const Check& check : checks_of(probe.kind)) run(check);
   if (probe.need == ProbeNeed::linearizable_read) run(linearizable_check);

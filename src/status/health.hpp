@@ -100,7 +100,8 @@ struct Probe {
 
 struct CheckResult {
   std::string_view name;
-  std::string error;  // empty: passed
+  std::string error;                   // Empty if the check has passed.
+  Obstacle obstacle = Obstacle::none;  // Why a check of readiness has failed.
 };
 // The checks behind a probe in the order of its output; without exclusions. For log lines ("why not ready") and
 // metrics.

@@ -15,7 +15,7 @@ void fields(Fields& io, FutureRemoval& removal) {
 void fields(Fields& io, MemberRow& row) {
   io("name", row.name);
   io.id("id", row.id);
-  io("role", row.role);
+  io.choice("role", row.role, member_role_names, MemberRole::unknown);
   io("term", row.term);
   io("commit_index", row.commit_index);
   io("applied_index", row.applied_index);
@@ -35,7 +35,7 @@ void fields(Fields& io, MemberRow& row) {
   std::string ordinal = row.first_ordinal ? std::to_string(*row.first_ordinal) : "";
   if (io("first_ordinal", ordinal) && io.is_reading()) row.first_ordinal = base::parse_number<std::uint32_t>(ordinal);
   io("removals", row.removals);
-  io("peer_tls", row.peer_tls);
+  io.choice("peer_tls", row.peer_tls, peer_tls_names, PeerTls::unknown);
   io("version", row.version);
   std::string symptom(base::row_of(row.symptom).name);
   io.sparse("symptom", symptom);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/symptom.hpp"
+#include "status/member_state.hpp"
 
 namespace whitewater::status {
 
@@ -29,7 +30,7 @@ struct FutureRemoval {
 struct MemberRow {
   std::string name;
   std::uint64_t id = 0;
-  std::string role;  // leader, follower, candidate, learner, joining, damaged (it waits without a replica), unreachable
+  MemberRole role = MemberRole::unreported;
   std::uint64_t term = 0;
   std::uint64_t commit_index = 0;
   std::uint64_t applied_index = 0;
@@ -48,8 +49,7 @@ struct MemberRow {
   std::int64_t removed_at = 0;  // when a silent member is removed if it stays silent: seconds since 1970; 0: it is kept
   std::optional<std::uint32_t> first_ordinal;  // of the StatefulSet, if the member that was asked may read it
   std::vector<FutureRemoval> removals;         // as the leader plans them, in its own row
-  // off: no credentials. open: plain text too. closed: TLS alone. opening: open, but its disk does not say so yet.
-  std::string peer_tls{};
+  PeerTls peer_tls = PeerTls::unreported;
   std::string version{};  // of its executable; empty: an earlier one, which does not tell
   base::Symptom symptom = base::Symptom::none;
   // Set only while the member knows of another history: what its own store holds.

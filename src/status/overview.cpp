@@ -12,7 +12,7 @@ Quorum quorum_of(std::span<const MemberRow> members) {
   for (const MemberRow& member : members) {
     if (!member.votes) continue;
     ++quorum.voters;
-    if (member.role != "unreachable") ++quorum.answering;
+    if (member.role != MemberRole::unreachable) ++quorum.answering;
     if (member.healthy) ++ready;
   }
   const std::size_t majority = quorum.voters / 2 + 1;

@@ -47,10 +47,10 @@ Finding listener_access(const DoctorInput::Listener& listener) {
 }
 
 Finding peer_access(const DoctorInput::Security& security) {
-  if (security.peer_tls == "closed")
+  if (security.peer_tls == PeerTls::closed)
     return {Severity::ok, access_subject, "members prove themselves to each other by TLS", {}};
   const std::string open = "any process that reaches this port can speak as a member";
-  if (security.peer_tls == "off") {
+  if (security.peer_tls == PeerTls::off) {
     return {Severity::warning, access_subject, open + (security.has_auth ? ", and so get around users and rights" : ""),
             "give all members the same --peer-secret-file, one after the other (docs/tls.md)", true};
   }
@@ -79,7 +79,7 @@ void add_security(const DoctorInput& input, std::vector<Finding>& findings) {
         {severity, access_subject, "no trust between this member and " + security.distrust,
          "both need a secret in common, or valid certificates of authorities that the other trusts (docs/tls.md)"});
   }
-  if (!security.peer_tls.empty()) findings.push_back(peer_access(security));
+  if (security.peer_tls != PeerTls::unreported) findings.push_back(peer_access(security));
   if (security.shares_authority) {
     findings.push_back(
         {Severity::warning, access_subject,

@@ -1,7 +1,6 @@
 // `whitewater check`: when it is over, what it says of each member, and whom it asks.
 #include "cli/check_fsm.hpp"
 
-#include "base/remedies.hpp"
 #include "catch.hpp"
 #include "cli/run_command.hpp"
 #include "status/damage_reports.hpp"
@@ -109,9 +108,9 @@ TEST_CASE("S155: a check waits for a member that serves with a damaged log file"
   Checking c;
   c.reports = ended_reports();
   c.second().damage = "a batch";
-  c.second().remedy = base::remedy_log_file;
+  c.second().remedy_kind = repair::RemedyKind::log_file;
   CHECK(c.next().result == CheckResult::running);
-  c.second().remedy.clear();
+  c.second().remedy_kind = repair::RemedyKind::other;
   c.second().repairs_total = 1;
   CHECK(c.next().text == "damage was found and mended: a batch");
 }

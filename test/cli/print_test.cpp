@@ -17,7 +17,7 @@ TEST_CASE("the members' table shows a reason column only when a member has one")
   whitewater::status::MemberRow member;
   member.name = "whitewater-0";
   member.id = 0xab;
-  member.role = "leader";
+  member.role = whitewater::status::MemberRole::leader;
   member.term = 4;
   member.commit_index = 17;
   member.address = "127.8.90.1:8090";
@@ -40,7 +40,7 @@ TEST_CASE("the members' table shows a reason column only when a member has one")
 TEST_CASE("a silent member's row says since when it has no vote, and until when it is listed") {
   whitewater::status::MemberRow member;
   member.name = "whitewater-4";
-  member.role = "unreachable";
+  member.role = whitewater::status::MemberRole::unreachable;
   member.reason = "its name does not resolve";
   member.without_vote_since = 1767225600;
   member.removed_at = 1767226200;

@@ -42,6 +42,15 @@ TEST_CASE("a reason is shown, and what the answer means does not depend on it") 
   CHECK(answer.message == "etcdserver: no leader: waits");
 }
 
+TEST_CASE("an answer names etcd's error and an unknown path, whatever other text comes with them") {
+  const auto with_reason = judge_answer(false, 503, R"({"message":"etcdserver: no leader","reason":"waits"})");
+  CHECK(with_reason.error == whitewater::api::Error::no_leader);
+  CHECK(!judge_answer(false, 400, R"({"message":"m","reason":"etcdserver: no leader"})").error);
+  CHECK(judge_answer(false, 404, "404 page not found\n").is_unknown_path);
+  CHECK(!judge_answer(false, 404, R"({"message":"etcdserver: requested lease not found"})").is_unknown_path);
+  CHECK(!judge_answer(false, 404, "<!DOCTYPE html><p>404 page not found").is_unknown_path);
+}
+
 TEST_CASE("the server's own words are shown, whatever form the answer has") {
   CHECK(judge_answer(false, 400, R"({"code":3,"message":"m"})").message == "m");
   CHECK(judge_answer(false, 400, R"({"error":"e","code":3})").message == "e");

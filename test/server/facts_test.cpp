@@ -38,7 +38,7 @@ TEST_CASE("a follower that is in step is ready, and its row says what it is") {
   CHECK(unreadiness_of(facts).empty());
   const status::MemberRow row = row_of(facts);
   CHECK(row.healthy);
-  CHECK(row.role == "follower");
+  CHECK(row.role == status::MemberRole::follower);
   CHECK(row.leader == 2);
   CHECK(row.term == 4);
   CHECK(row.commit_index == 9);
@@ -56,7 +56,7 @@ TEST_CASE("before there is a cluster a member is not ready, and says what it wai
   CHECK(health_of(facts).phase_text == "no peer is found: DNS refuses");
   facts.foreign_data = "this data belongs to namespace prod";
   CHECK(health_of(facts).phase_text == "this data belongs to namespace prod");
-  CHECK(row_of(facts).role == "joining");
+  CHECK(row_of(facts).role == status::MemberRole::joining);
   CHECK_FALSE(row_of(facts).healthy);
 }
 
@@ -107,12 +107,12 @@ TEST_CASE("damage makes a member not ready, and never fails the probes that woul
     facts.damage.condition = condition;
     facts.damage.damage = "segment 3";
     check_waits_for_repair(facts, "segment 3");
-    CHECK(row_of(facts).role == "follower");
+    CHECK(row_of(facts).role == status::MemberRole::follower);
     facts.replica.reset();
     facts.is_log_open = false;
     facts.phase = status::StartupPhase::waiting_for_peers;
     check_waits_for_repair(facts, "segment 3");
-    CHECK(row_of(facts).role == "damaged");
+    CHECK(row_of(facts).role == status::MemberRole::damaged);
     CHECK(row_of(facts).log_strategy.empty());
     CHECK(metrics_of(facts, {}).damage == facts.damage);
   }

@@ -31,6 +31,21 @@ TEST_CASE("S109: a standby takes no write of its own before the switch, which ne
   CHECK(standby.refusal_of_step(kv::ChangePhase{undoing}) == ErrorCode::out_of_step);
 }
 
+TEST_CASE("the kind of a promotion is decoded from the phase and the reason that earlier versions have stored") {
+  const auto promotion_of = [](kv::StandbyPhase phase, const std::string& reason) {
+    return kv::decode_standby(kv::encode_standby({.phase = phase, .reason = reason}))->promotion();
+  };
+  const std::string stored = "some writes. The source has come back, and was fenced";
+  CHECK(promotion_of(following, stored) == kv::Promotion::none);
+  CHECK(promotion_of(promoted, "") == kv::Promotion::planned);
+  CHECK(promotion_of(forced, "some writes") == kv::Promotion::forced_without_fence);
+  CHECK(promotion_of(promoted, stored) == kv::Promotion::forced_then_fenced);
+  CHECK(promotion_of(promoted, "some writes") == kv::Promotion::forced_from_diverged);
+  CHECK(kv::encode_forced_then_fenced("some writes") == stored);
+  const std::string longest(kv::StandbyState::reason_bytes_max, 'x');
+  CHECK(promotion_of(promoted, kv::encode_forced_then_fenced(longest)) == kv::Promotion::forced_then_fenced);
+}
+
 TEST_CASE("S113: a revision that does not follow from the keys is refused as a whole") {
   Pair pair;
   const auto before = pair.standby.store().hash();

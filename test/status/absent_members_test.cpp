@@ -16,7 +16,7 @@ namespace {
 DoctorInput cluster_of(std::uint32_t count) {
   DoctorInput in;
   in.name = "ww-0";
-  in.role = "follower";
+  in.role = status::MemberRole::follower;
   in.stateful_set = "ww";
   in.ordinal = 0;
   in.health.phase = status::StartupPhase::serving;
@@ -29,7 +29,7 @@ DoctorInput cluster_of(std::uint32_t count) {
     DoctorInput::Peer peer;
     peer.name = "ww-" + std::to_string(i);
     peer.address = peer.name + ".x:8090";
-    peer.role = i == 1 ? "leader" : "follower";
+    peer.role = i == 1 ? status::MemberRole::leader : status::MemberRole::follower;
     peer.is_reachable = true;
     peer.ordinal = i;
     in.peers.push_back(peer);
@@ -42,7 +42,7 @@ void silence(DoctorInput& in, std::uint32_t first) {
   for (DoctorInput::Peer& peer : in.peers) {
     if (*peer.ordinal < first) continue;
     peer.is_reachable = false;
-    peer.role = "unreachable";
+    peer.role = status::MemberRole::unreachable;
     peer.reason = "its name does not resolve";
   }
 }

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "base/advice.hpp"
-#include "base/remedies.hpp"
 #include "catch.hpp"
 #include "status/damage_findings.hpp"
 #include "status/damage_reports.hpp"
@@ -120,17 +119,23 @@ TEST_CASE("each condition has its next step, at the member itself and at the oth
 TEST_CASE("a repair on a full volume is a problem at the other members too, and its step is to make room") {
   repair::Report report = full_report();
   report.condition = Condition::mending;
-  report.remedy = "copying the store of ww-3; " + std::string(base::remedy_volume_full);
+  report.remedy_kind = repair::RemedyKind::volume_full;
   DoctorInput other = scrubbed_member();
   other.damage.others = {{base::NodeId(2), "ww-2", report}};
   CHECK(about_damage(other)[0].severity == Severity::problem);
   CHECK_THAT(about_damage(other)[0].next_step, contains_text("free space"));
 }
 
+TEST_CASE("a report in JSON has no field for the kind of its remedy, and the reader decodes it from the text") {
+  const auto members = parse_reports(R"([{"id":"a1","report":{"remedy":"copying; its volume is almost full"}}])");
+  REQUIRE(members);
+  CHECK(members->at(0).report->remedy_kind == repair::RemedyKind::volume_full);
+}
+
 TEST_CASE("S155: a damaged log file is a warning at its member and at the others, though that member serves") {
   DoctorInput own = scrubbed_member();
   own.damage.own.damage = "a batch";
-  own.damage.own.remedy = base::remedy_log_file;
+  own.damage.own.remedy_kind = repair::RemedyKind::log_file;
   DoctorInput other = scrubbed_member();
   other.damage.others = {{base::NodeId(2), "ww-2", own.damage.own}};
   for (const DoctorInput& input : {own, other}) {
@@ -140,11 +145,12 @@ TEST_CASE("S155: a damaged log file is a warning at its member and at the others
 }
 
 TEST_CASE("a single member's steps name no other member, and a restore only for damage that lasts") {
-  for (const std::string_view remedy : {base::remedy_reads_again, base::remedy_alone, base::remedy_needs_restart}) {
-    INFO(remedy);
-    const std::string step = damage_step({.condition = Condition::left_alone, .remedy = std::string(remedy)});
+  using enum repair::RemedyKind;
+  for (const repair::RemedyKind kind : {reads_again, alone, needs_restart}) {
+    INFO(marker_of(kind));
+    const std::string step = damage_step({.condition = Condition::left_alone, .remedy_kind = kind});
     CHECK(step.find(" member") == std::string::npos);
-    CHECK((step.find("restore") != std::string::npos) == (remedy == base::remedy_alone));
+    CHECK((step.find("restore") != std::string::npos) == (kind == alone));
   }
 }
 

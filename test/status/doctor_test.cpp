@@ -29,9 +29,9 @@ DoctorInput ready_member() {
   in.disk.log_reason = "probe: uring 80 us, thread 90 us";
   in.disk.write_us = 80;
   in.reactor = {"io_uring", "the start-up probe succeeded", false, ""};
-  in.role = "follower";
-  in.peers = {{"whitewater-1", "whitewater-1.x:8090", "leader", true, "", 12},
-              {"whitewater-2", "whitewater-2.x:8090", "follower", true, "", {}}};
+  in.role = status::MemberRole::follower;
+  in.peers = {{"whitewater-1", "whitewater-1.x:8090", status::MemberRole::leader, true, "", 12},
+              {"whitewater-2", "whitewater-2.x:8090", status::MemberRole::follower, true, "", {}}};
   return in;
 }
 
@@ -317,7 +317,7 @@ TEST_CASE("a lost majority has a next step, also when its volumes are gone") {
   CHECK(contains(of_leader().next_step, "WhitewaterInsufficientMembers"));
   CHECK(contains(of_leader().next_step, "whitewater force-new-cluster"));
   // Learners are no majority.
-  in.peers.push_back({"whitewater-3", "whitewater-3.x:8090", "learner", true, "", {}});
+  in.peers.push_back({"whitewater-3", "whitewater-3.x:8090", status::MemberRole::learner, true, "", {}});
   CHECK(contains(of_leader().text, "1 of 3 voters"));
 }
 
@@ -445,27 +445,28 @@ TEST_CASE("a number of members that was asked for has to be met exactly, with on
   CHECK(contains(only(in, "members", Severity::problem).text, "3 members instead of 5"));
 
   in = ready_member();
-  in.peers[1].role = "learner";
+  in.peers[1].role = status::MemberRole::learner;
   CHECK(count_of(in, Severity::problem) == 0);  // nobody asked
   in.members_wanted = 3;
   CHECK(contains(only(in, "members", Severity::problem).text, "without a vote: whitewater-2"));
 
-  for (const std::string role : {"leader", "candidate"}) {
+  for (const status::MemberRole role : {status::MemberRole::leader, status::MemberRole::candidate}) {
     in = ready_member();
     in.members_wanted = 3;
     in.role = role;
-    if (role == "candidate") in.peers[0].role = "follower";
-    CHECK(contains(only(in, "members", Severity::problem).text,
-                   role == "leader" ? "several say that they lead: whitewater-0, whitewater-1" : "nobody says"));
+    if (role == status::MemberRole::candidate) in.peers[0].role = status::MemberRole::follower;
+    CHECK(contains(
+        only(in, "members", Severity::problem).text,
+        role == status::MemberRole::leader ? "several say that they lead: whitewater-0, whitewater-1" : "nobody says"));
   }
 }
 
 TEST_CASE("of an even number of members one may be a learner, since votes are given in odd numbers") {
   DoctorInput in = ready_member();
   in.members_wanted = in.bootstrap.members = 4;
-  in.peers.push_back({"whitewater-3", "whitewater-3.x:8090", "learner", true, "", {}});
+  in.peers.push_back({"whitewater-3", "whitewater-3.x:8090", status::MemberRole::learner, true, "", {}});
   CHECK(count_of(in, Severity::problem) == 0);
-  in.peers[1].role = "learner";
+  in.peers[1].role = status::MemberRole::learner;
   CHECK(contains(only(in, "members", Severity::problem).text, "without a vote: whitewater-2, whitewater-3"));
 }
 
@@ -473,8 +474,8 @@ TEST_CASE("members beyond the largest number of voters are no problem without a 
   DoctorInput in = ready_member();
   in.max_voters = 1;
   in.members_wanted = 3;
-  in.peers[0].role = in.peers[1].role = "learner";
-  in.role = "leader";
+  in.peers[0].role = in.peers[1].role = status::MemberRole::learner;
+  in.role = status::MemberRole::leader;
   CHECK(count_of(in, Severity::problem) == 0);
   in.max_voters = 3;
   CHECK(contains(only(in, "members", Severity::problem).text, "without a vote: whitewater-1, whitewater-2"));
@@ -545,8 +546,8 @@ TEST_CASE("the client that holds most is named, and a member without room for a 
 TEST_CASE("S174: a member and its replacement count once") {
   DoctorInput in = ready_member();
   in.bootstrap.members = 4;
-  in.peers.back().role = "learner";
-  in.peers.push_back({"whitewater-2", "127.0.0.1:8090", "unreachable", false, "does not answer", {}});
+  in.peers.back().role = status::MemberRole::learner;
+  in.peers.push_back({"whitewater-2", "127.0.0.1:8090", status::MemberRole::unreachable, false, "does not answer", {}});
   in.peers.back().id = 0xab;
   CHECK(of_subject(in, "bootstrap", Severity::warning).empty());
   CHECK(of_subject(in, "discovery", Severity::warning).empty());
@@ -559,7 +560,7 @@ TEST_CASE("S174: a member and its replacement count once") {
 TEST_CASE("S174: a member and its replacement count once also while neither answers") {
   DoctorInput in = ready_member();
   in.bootstrap.members = 4;
-  in.peers.back().role = "unreachable";
+  in.peers.back().role = status::MemberRole::unreachable;
   in.peers.back().is_reachable = false;
   DoctorInput::Peer replacement = in.peers.back();
   SECTION("by name") { replacement.address = "127.0.0.1:8090"; }
@@ -569,7 +570,8 @@ TEST_CASE("S174: a member and its replacement count once also while neither answ
   // `doctor` advises removing neither member, because it cannot tell which of the two is the replacement.
   for (const Finding& finding : status::diagnose(in)) CHECK_FALSE(finding.next_step.starts_with("wait"));
 
-  in.peers.back() = {"whitewater-3", "whitewater-3.x:8090", "unreachable", false, "does not answer", {}};
+  in.peers.back() = {"whitewater-3", "whitewater-3.x:8090", status::MemberRole::unreachable,
+                     false,          "does not answer",     {}};
   CHECK(only(in, "bootstrap", Severity::warning).text.starts_with("the cluster has 4 members"));
 }
 
@@ -577,9 +579,10 @@ TEST_CASE("doctor names the same members that it counts") {
   DoctorInput in = ready_member();
   in.bootstrap.members = 4;
   in.members_wanted = 5;
-  DoctorInput::Peer extra{"whitewater-3", "127.0.0.1:8090", "unreachable", false, "does not answer", {}};
+  DoctorInput::Peer extra{"whitewater-3", "127.0.0.1:8090",  status::MemberRole::unreachable,
+                          false,          "does not answer", {}};
   SECTION("a member and its replacement are both unreachable") {
-    in.peers.back().role = "unreachable";
+    in.peers.back().role = status::MemberRole::unreachable;
     in.peers.back().is_reachable = false;
     extra.name = in.peers.back().name;
   }
@@ -596,7 +599,7 @@ TEST_CASE("a list of peers that lacks a member is to be completed, and no larger
   DoctorInput in = ready_member();
   in.discovery.method = "static";
   in.bootstrap.members = 4;
-  in.peers.push_back({"whitewater-3", "whitewater-3.x:8090", "learner", true, "", {}});
+  in.peers.push_back({"whitewater-3", "whitewater-3.x:8090", status::MemberRole::learner, true, "", {}});
   CHECK(only(in, "bootstrap", Severity::warning).next_step.starts_with("list every member in --peers"));
   CHECK(only(in, "discovery", Severity::warning).next_step.starts_with("list every member in --peers"));
 }

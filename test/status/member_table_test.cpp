@@ -8,7 +8,7 @@ using namespace whitewater;
 TEST_CASE("the members' table has every key in every row") {
   const std::vector<status::MemberRow> rows{{.name = "whitewater-0",
                                              .id = 0xabc,
-                                             .role = "leader",
+                                             .role = status::MemberRole::leader,
                                              .term = 2,
                                              .commit_index = 10,
                                              .applied_index = 9,
@@ -26,7 +26,7 @@ TEST_CASE("the members' table has every key in every row") {
                                              .removals = {{0xdef, 1700000600}},
                                              .version = "1.2.3"},
                                             {.name = "whitewater-\"1\"",
-                                             .role = "unreachable",
+                                             .role = status::MemberRole::unreachable,
                                              .reason = "timed out",
                                              .without_vote_since = 1700000000,
                                              .removed_at = 1700000600}};
@@ -41,6 +41,28 @@ TEST_CASE("the members' table has every key in every row") {
       R"("reason":"timed out","unix_ms":0,"votes":false,"without_vote_since":1700000000,"removed_at":1700000600,"first_ordinal":"","removals":[],"peer_tls":"","version":""}])"
       "\n");
   CHECK(status::encode_member_table({}) == "[]\n");
+}
+
+TEST_CASE("a role and a state of peer TLS keep their names, and those of a later version read as unknown") {
+  const auto row_of = [](const std::string& key, const std::string& name) {
+    return status::parse_member_table("[{\"" + key + "\":\"" + name + "\"}]")->at(0);
+  };
+  using status::MemberRole;
+  const std::pair<std::string, MemberRole> roles[] = {{"leader", MemberRole::leader},
+                                                      {"follower", MemberRole::follower},
+                                                      {"pre-candidate", MemberRole::pre_candidate},
+                                                      {"candidate", MemberRole::candidate},
+                                                      {"learner", MemberRole::learner},
+                                                      {"joining", MemberRole::joining},
+                                                      {"damaged", MemberRole::damaged},
+                                                      {"unreachable", MemberRole::unreachable},
+                                                      {"witness", MemberRole::unknown}};
+  for (const auto& [name, role] : roles) CHECK(row_of("role", name).role == role);
+  using status::PeerTls;
+  const std::pair<std::string, PeerTls> states[] = {{"", PeerTls::unreported},   {"off", PeerTls::off},
+                                                    {"open", PeerTls::open},     {"opening", PeerTls::opening},
+                                                    {"closed", PeerTls::closed}, {"closing", PeerTls::unknown}};
+  for (const auto& [name, state] : states) CHECK(row_of("peer_tls", name).peer_tls == state);
 }
 
 TEST_CASE("a row is read as it was written, and one of another version as far as it goes") {

@@ -12,7 +12,7 @@ namespace {
 status::Quorum quorum_with(std::string_view letters) {
   std::vector<status::MemberRow> rows;
   for (const char letter : letters) {
-    rows.push_back({.role = letter == 'U' ? "unreachable" : "follower",
+    rows.push_back({.role = letter == 'U' ? status::MemberRole::unreachable : status::MemberRole::follower,
                     .healthy = letter == 'R' || letter == 'L',
                     .votes = letter != 'L'});
   }

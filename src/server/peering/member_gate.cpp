@@ -187,7 +187,8 @@ net::Awaitable<std::optional<api::Status>> MemberGate::open() {
     co_await net::sleep_for(4 * follow_interval);
     missing.clear();
     for (const status::MemberRow& row : co_await ask_all_rows(&peering_)) {
-      const bool is_ready = row.role != "unreachable" && row.peer_tls != "closed" && row.peer_tls != "opening";
+      const bool is_ready = row.role != status::MemberRole::unreachable && row.peer_tls != status::PeerTls::closed &&
+                            row.peer_tls != status::PeerTls::opening;
       if (!is_ready) missing += (missing.empty() ? "" : ", ") + row.name;
     }
     if (missing.empty()) co_return std::nullopt;
@@ -198,11 +199,12 @@ net::Awaitable<std::optional<api::Status>> MemberGate::open() {
                             missing + ". Mend that, and run the command again"};
 }
 
-std::string MemberGate::state() const {
-  if (!files_) return "off";
-  if (!may_dial_plain()) return "closed";
+status::PeerTls MemberGate::state() const {
+  if (!files_) return status::PeerTls::off;
+  if (!may_dial_plain()) return status::PeerTls::closed;
   const kv::Store* store = peering_.member ? &peering_.member->replica.store() : nullptr;
-  return store != nullptr && store->durable_applied_index() < store->closure_index() ? "opening" : "open";
+  return store != nullptr && store->durable_applied_index() < store->closure_index() ? status::PeerTls::opening
+                                                                                     : status::PeerTls::open;
 }
 
 status::DoctorInput::Security MemberGate::facts() const {

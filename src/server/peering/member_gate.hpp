@@ -48,7 +48,7 @@ class MemberGate final : public net::PeerGate {
   // Null without credentials.
   [[nodiscard]] WatchedTls* files() { return files_.get(); }
   // status::MemberRow::peer_tls.
-  [[nodiscard]] std::string state() const;
+  [[nodiscard]] status::PeerTls state() const;
   [[nodiscard]] status::DoctorInput::Security facts() const;
   // Whether a client's certificate could pass as a member's by its host names.
   [[nodiscard]] bool shares_authority_with(const WatchedTls* of_clients) const;

@@ -59,7 +59,7 @@ net::Awaitable<void> ask_row(Peering* peering, core::Member member, KeptConnecti
   row->name =
       attributes != nullptr && !attributes->name.empty() ? attributes->name : peering->search->name_at(member.name);
   row->address = member.name;
-  row->role = "unreachable";
+  row->role = status::MemberRole::unreachable;
   const net::HttpClientOptions options = client_options(*peering, member.id);
   const std::shared_ptr<const void> tls = options.tls ? peering->gate->tls() : nullptr;
   if (kept != nullptr) {
@@ -98,12 +98,12 @@ void add_standing(const Peering& peering, const std::vector<status::MemberRow>& 
     const bool is_sibling = discovery::stem_of(row.name) == discovery::stem_of(peering.context.options.name);
     row.is_scaled_in = ordinal && is_sibling && !replicas->has_place(*ordinal);
   }
-  if (row.role != "unreachable") return;
+  if (row.role != status::MemberRole::unreachable) return;
   // Its pulses arrive also when it is too slow for a question.
   row.symptom = peering.member->replica.fsm().sickness().symptom_of(base::NodeId(row.id));
   if (!row.votes) row.without_vote_since = peering.member->membership.history().without_vote_since(row.id);
   for (const status::MemberRow& other : rows) {
-    if (other.role != "leader") continue;
+    if (other.role != status::MemberRole::leader) continue;
     for (const status::FutureRemoval& removal : other.removals) {
       if (removal.id == row.id) row.removed_at = removal.unix_seconds;
     }

@@ -53,6 +53,7 @@ void DamageBook::on_standing(repair::Standing standing) {
   if (stuck_since_ && net::now() - *stuck_since_ < stuck_after) standing.condition = repair::Condition::mending;
   report().condition = standing.condition;
   report().remedy = standing.remedy;
+  report().remedy_kind = standing.remedy_kind;
   const repair::Standing before = std::exchange(told_, standing);
   if (before == standing) return;
   if (standing.condition == repair::Condition::mending) {

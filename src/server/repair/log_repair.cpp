@@ -1,6 +1,5 @@
 #include "server/repair/log_repair.hpp"
 
-#include "base/remedies.hpp"
 #include "log/volume.hpp"
 #include "repair/log_repair_fsm.hpp"
 #include "server/damaged_disk.hpp"
@@ -60,8 +59,9 @@ std::uint64_t free_bytes_for_log(const Disk& disk) {
 // The surveys go on, because `force-new-cluster` is refused while the others have a leader.
 net::Awaitable<void> wait_for_room(Disk* disk, Repairs* repairs, std::uint64_t too_few_bytes) {
   const Questions::Answering answering(repairs->questions(), std::bind_front(answer_from_salvage, disk, repairs));
-  repairs->book().on_standing(
-      {repair::Condition::mending, "it has no room for a new log; " + std::string(base::remedy_volume_full)});
+  repair::Standing standing{repair::Condition::mending, "it has no room for a new log"};
+  standing.add(repair::RemedyKind::volume_full);
+  repairs->book().on_standing(std::move(standing));
   repair::LogRepairFsm fsm = disk->damaged_log->salvage.begin_repair(true);
   const base::Instant end = net::now() + room_wait_max;
   while (net::now() < end && free_bytes_for_log(*disk) < too_few_bytes + room_step_bytes) {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/remedies.hpp"
 #include "kv/auth_table.hpp"
 #include "log/volume.hpp"
 #include "net/timeout.hpp"
@@ -119,27 +118,30 @@ void Repairs::look() {
   report.scrub = scrub_->pass().report(now);
   repair::Standing standing = with_hindrance({report.condition, report.remedy}, questions_);
   if (standing.condition == repair::Condition::mending && replica().fsm().is_volume_full()) {
-    standing.remedy.append("; ").append(base::remedy_volume_full);
+    standing.add(repair::RemedyKind::volume_full);
   }
   if (const auto failure =
           replica().replica().is_alone() && !lone_damage_ ? replica().store().failure() : std::nullopt) {
     if (failure->is_damage) on_scrub_finding(repair::Part::store, failure->text);
   }
   if (lone_damage_ && standing.condition == repair::Condition::whole) standing = lone_standing();
-  if (is_log_damaged_ && standing.condition == repair::Condition::whole) standing.remedy = base::remedy_log_file;
+  if (is_log_damaged_ && standing.condition == repair::Condition::whole) standing.add(repair::RemedyKind::log_file);
   book_.on_standing(standing);
 }
 
 repair::Standing Repairs::lone_standing() const {
   if (lone_damage_->is_in_doubt() && !needs_restart_) {
-    return {repair::Condition::mending, std::string(base::remedy_reads_again)};
+    repair::Standing reading{repair::Condition::mending, ""};
+    reading.add(repair::RemedyKind::reads_again);
+    return reading;
   }
-  std::string remedy = replica().replica().is_read_only() ? "it refuses writes; " : "";
-  if (needs_restart_) return {repair::Condition::left_alone, remedy.append(base::remedy_needs_restart)};
-  remedy.append(base::remedy_alone)
-      .append(
-          ", and a new one could get no copy of it: if `whitewater check` finds it again, restore the newest backup");
-  return {repair::Condition::left_alone, std::move(remedy)};
+  repair::Standing standing{repair::Condition::left_alone,
+                            replica().replica().is_read_only() ? "it refuses writes" : ""};
+  standing.add(needs_restart_ ? repair::RemedyKind::needs_restart : repair::RemedyKind::alone);
+  if (needs_restart_) return standing;
+  standing.remedy +=
+      ", and a new one could get no copy of it: if `whitewater check` finds it again, restore the newest backup";
+  return standing;
 }
 
 // Throws DiskChanged if the store is whole and has given up its writes: only a new opening brings those back.

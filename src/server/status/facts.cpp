@@ -62,6 +62,20 @@ std::string damage_of(const Facts& facts) {
   return has_met_damage ? "the store is damaged" : "";
 }
 
+status::MemberRole role_of_voter(core::Role role) {
+  switch (role) {
+    case core::Role::leader:
+      return status::MemberRole::leader;
+    case core::Role::pre_candidate:
+      return status::MemberRole::pre_candidate;
+    case core::Role::candidate:
+      return status::MemberRole::candidate;
+    case core::Role::follower:
+      break;
+  }
+  return status::MemberRole::follower;
+}
+
 }  // namespace
 
 status::HealthInput health_of(const Facts& facts) {
@@ -126,13 +140,13 @@ status::MemberRow row_of(const Facts& facts) {
   row.zone = facts.zone;
   row.node_name = facts.node_name;
   row.preferred_leader_zone = facts.preferred_leader_zone;
-  row.role = is_damaged(facts) && !facts.replica ? "damaged" : "joining";
+  row.role = is_damaged(facts) && !facts.replica ? status::MemberRole::damaged : status::MemberRole::joining;
   row.unix_ms = facts.unix_ms;
   if (facts.replica) {
     const Facts::Replica& replica = *facts.replica;
     const status::Standing state = state_of(facts);
-    if (state == status::Standing::learner) row.role = "learner";
-    if (state == status::Standing::voter) row.role = core::describe(replica.role);
+    if (state == status::Standing::learner) row.role = status::MemberRole::learner;
+    if (state == status::Standing::voter) row.role = role_of_voter(replica.role);
     row.term = replica.term.value;
     row.commit_index = replica.committed.value;
     row.applied_index = replica.applied.value;

@@ -35,7 +35,7 @@ struct Facts {
   std::string preferred_leader_zone;
   std::string_view version;
   std::string_view reactor;
-  std::string peer_tls;  // as status::MemberRow has it
+  status::PeerTls peer_tls = status::PeerTls::unreported;
   base::Duration disk_stall_limit{0};
   std::uint64_t quota_bytes = 0;   // of the store; 0: none is set
   bool is_data_volatile = false;   // the data directory is gone with the pod

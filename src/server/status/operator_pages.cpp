@@ -91,7 +91,7 @@ status::DoctorInput::Peer peer_facts(const Parts& parts, status::MemberRow row) 
   peer.name = std::move(row.name);
   peer.address = std::move(row.address);
   peer.role = row.role;
-  peer.is_reachable = row.role != "unreachable";
+  peer.is_reachable = row.role != status::MemberRole::unreachable;
   peer.reason = std::move(row.reason);
   peer.clock_offset_ms = row.clock_offset_ms;
   peer.is_ready = row.healthy;
@@ -168,7 +168,7 @@ status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> r
     facts.backup_verified_unix_s = std::max(facts.backup_verified_unix_s, row.backup_verified_unix_s);
     if (row.id == parts_.node().value) {
       facts.holdings = holdings_of(row);
-      facts.role = std::move(row.role);
+      facts.role = row.role;
       continue;
     }
     facts.peers.push_back(peer_facts(parts_, std::move(row)));

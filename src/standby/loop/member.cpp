@@ -207,7 +207,7 @@ status::StandbyReport Member::report() const {
   report.attempts = state.attempts;
   report.promoted_revision = static_cast<std::uint64_t>(state.revision);
   report.reason = state.reason;
-  report.was_forced = state.phase >= kv::StandbyPhase::forced && !state.reason.empty();
+  report.was_forced = state.was_forced();
   report.is_restored = is_restored();
   report.lacks_certificates = source_asks_certificates(context_.options) && context_.admits_strangers();
   report.is_open = report.lacks_certificates && context_.options.allow_open_standby;
@@ -224,7 +224,7 @@ status::StandbyReport Member::report() const {
 }
 
 net::Awaitable<Member::Json> Member::handle_admin_request(status::StandbyOrder order) {
-  const Action action = order.action;
+  const OrderAction action = order.action;
   if (action != OrderAction::status && !is_standby()) {
     const status::StandbyReport own = report();
     co_return refuse_order(own.phase == status::StandbyPhase::refused ? own.problem() : summary_of(own));

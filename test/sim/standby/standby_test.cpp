@@ -13,7 +13,7 @@ namespace whitewater::sim::standby_world {
 namespace {
 
 using kv::StandbyPhase;
-using Action = status::StandbyOrder::Action;
+using OrderAction = status::StandbyOrder::Action;
 using Met = std::set<std::string>;
 
 class Run {
@@ -190,9 +190,9 @@ class Run {
 
   void promote(Leader& at) {
     is_checking_ |= clock_.rng.chance(1, 30);
-    status::StandbyOrder order{.action = Action::check, .ticket = ticket_, .accepts_clients = true};
+    status::StandbyOrder order{.action = OrderAction::check, .ticket = ticket_, .accepts_clients = true};
     if (!is_checking_ || !at.fsm.on_order(clock_.now, at.store(), order).has_checked) return;
-    order.action = Action::promote;
+    order.action = OrderAction::promote;
     (void)at.fsm.on_order(clock_.now, at.store(), order);
     ++ticket_;
     is_checking_ = false;
@@ -200,7 +200,7 @@ class Run {
 
   // While the source runs it is refused, or else says what it does not know.
   void force(Leader& at) {
-    const status::StandbyLeader answer = at.fsm.on_order(clock_.now, at.store(), {.action = Action::force});
+    const status::StandbyLeader answer = at.fsm.on_order(clock_.now, at.store(), {.action = OrderAction::force});
     if (!answer.refusal.empty()) return;
     require(!answer.caveats.empty(), "two writers: --force takes a source that runs for gone");
     const bool has_missed = source_.is_cut_off || clock_.now - missed_at_ < seconds(9);
