@@ -1,5 +1,5 @@
-"""Every way in which a person or the machine interferes with an import. Each function tests the row of docs/moving.md that it names, and
-follows that row's advice. etcd holds k=before, and Whitewater writes k=after."""
+"""Every way in which a person or the machine interferes with an import. Each function tests one situation and its remedy.
+docs/moving.md lists some of them. etcd holds k=before, and Whitewater writes k=after."""
 import itertools
 import os
 import pathlib
@@ -12,8 +12,9 @@ from backups import Store
 from certificates import Authority
 from etcd_programs import ENVIRONMENT, fetch
 from harness import NET, ROOT, Client, Failure, Process, Skip, b64, check, skip_under_sanitizer, wait_for
+from interference import check_covered
 
-ROWS = {}  # by the first cell of the row: (group, function)
+ROWS = {}  # situation, worded as in the manual if it is listed there: (group, function)
 TAKE_BACK = "mv -bT member.imported member"
 RENAMES = "?rename,?renameat"
 STEPS_MAX = 40
@@ -26,10 +27,9 @@ def row(group, text):
     return add
 
 
-def documented_rows():
-    section = (ROOT / "docs/moving.md").read_text().partition("## What can interfere")[2].partition("\n## ")[0]
+def check_manual():
     check(TAKE_BACK in (ROOT / "docs/moving.md").read_text(), "the page has another way back")
-    return [line.split("|")[1].strip() for line in section.splitlines() if line.startswith("| ")][1:]
+    check_covered("moving.md", "Situation", ROWS)
 
 
 def run_rows(group, site):
@@ -186,7 +186,7 @@ def weak_key(site):
     site.check_serves(site.ours, "before", *flags(2048))
 
 
-@row("before", "etcd was killed, and its WAL goes beyond its database")
+@row("before", "etcd was killed, and its WAL is ahead of its database")
 def etcd_was_killed(site):
     site.begin_etcd("--backend-batch-interval=1h")
     site.kill()
@@ -368,7 +368,7 @@ def database_is_copied(site):
     check(subprocess.run(["cp", site.member / "snap/db", site.folder / "copy.db"], capture_output=True).returncode != 0, "it is copied")
 
 
-@row("after", "Whitewater is started after the import was taken back")
+@row("after", "Whitewater is started after the import was reverted")
 def taken_back(site):
     site.begin_imported()
     check(site.take_back() and not site.take_back(), "the step fails, or does something the second time")

@@ -1,4 +1,4 @@
-"""Every row of the table "When something interferes" in docs/backup.md: what happens, and that its advice works."""
+"""Faults during a backup or a restore. They include every row of "When something interferes" in docs/backup.md, with its advice."""
 import contextlib
 import datetime
 import itertools
@@ -10,10 +10,10 @@ import subprocess
 import time
 
 import scenarios_backup
-import scenarios_backup_folder
 from backups import Store, check_same, run, start_backup, status_of, wipe
 from etcd_programs import ENVIRONMENT, Etcd, Etcdctl
-from harness import ROOT, Cluster, Process, Skip, b64, check, metric, skip_under_sanitizer, stopped, wait_for
+from harness import Cluster, Process, Skip, b64, check, metric, skip_under_sanitizer, stopped, wait_for
+from interference import check_covered
 from scenarios_backup import ALONE, fill_megabytes
 from scenarios_backup_folder import restored, running, wait_backed_up
 from scenarios_clock import own_clock, set_clock
@@ -21,18 +21,17 @@ from scenarios_clock import own_clock, set_clock
 VERIFIED = "whitewater_backup_verified_timestamp_seconds"
 ROUNDING_SECONDS = 2  # of that metric, and the way of the backup's report to the member
 RETRY_SECONDS = 5  # after a write to the folder has failed
-# By the first cell of a row: the scenario that tests it, or the group of its function below.
+# Maps the first cell of a row in the manual to the function that tests it.
 ROWS = {
-    "`snapshot save` is interrupted, or its member ends": scenarios_backup.scenario_interrupted,
-    "`backup` or a member is killed": scenarios_backup_folder.scenario_kills_under_load,
-    "the file is cut, damaged, compressed or foreign": scenarios_backup.scenario_bad_files,
+    "the file is truncated, damaged, compressed or in an unknown format": scenarios_backup.scenario_bad_files,
     "the restore is killed": scenarios_backup.scenario_interrupted,
-    "the founders get different data": scenarios_backup.scenario_different_files_found_nothing,
+    "the initial members get different data": scenarios_backup.scenario_different_files_found_nothing,
 }
 GROUPS = {}
 
 
 def row(group, *texts):
+    """Adds the function to a group. `texts` are the rows of the manual that it covers, if any."""
     def add(function):
         ROWS.update(dict.fromkeys(texts, function))
         GROUPS.setdefault(group, []).append(function)
@@ -134,7 +133,7 @@ def fill(folder):
             file.write(bytes(4096))
 
 
-@row("running", "a second `backup` is started on the folder", "other files lie in the folder")
+@row("running")
 def second_backup(trial):
     with trial.backing_up():
         check("in use" in trial.once(code=4), "two backups write one folder")
@@ -157,7 +156,7 @@ def files_under_a_running_backup(trial):
         trial.wait_verified()
 
 
-@row("running", "the disk damages a file by itself")
+@row("running")
 def silent_damage(trial):
     with trial.backing_up("--full-every", "12s") as backup:
         file, = trial.files(".db")
@@ -221,7 +220,7 @@ def full_volume(trial):
         check(trial.restore()["revision"] == revision, "the last state was deleted to make room")
 
 
-@row("volumes", "the volume of `snapshot save` is full", "the volume of the data directory is full")
+@row("volumes")
 def full_volume_of_a_file(trial):
     with trial.volume("1m"):
         save = ("snapshot", "save", trial.folder / "saved.db", "--endpoints", trial.member.address)
@@ -236,7 +235,7 @@ def full_volume_of_a_file(trial):
         check({file.name for file in trial.folder.iterdir()} == {"saved.db", "filler"}, "the restore has left files")
 
 
-@row("clock", "the backup's clock jumps ahead or back", "the backup's clock has gone back across `--time`")
+@row("clock")
 def clock_jumps(trial):
     faked = trial.own_clock()
     with trial.backing_up("--full-every", "1s", "--keep", "1h", environment=faked):
@@ -253,7 +252,7 @@ def clock_jumps(trial):
     check("clock has gone back" in said and f"revision {last} came" in said, said)
 
 
-@row("clock", "a member's clock was ahead")
+@row("clock")
 def clock_of_a_member(trial):
     trial.member.kill()
     trial.member.environment = trial.own_clock()
@@ -265,7 +264,7 @@ def clock_of_a_member(trial):
     wait_for("the metric leaves the future", lambda: metric(trial.member, VERIFIED) < time.time() + 2, 30, 0.1)
 
 
-@row("restoring", "the newest snapshot of the folder is damaged or another one")
+@row("restoring")
 def newest_snapshot_damaged(trial):
     trial.once()
     trial.put()
@@ -303,7 +302,7 @@ def changes_missing(trial):
     check(trial.restore()["revision"] == trial.store.revision(), "the next backup does not mend the folder")
 
 
-@row("restoring", "`--time` or `--revision` lies in a gap", "the backup was away at `--time`, or has ended before")
+@row("restoring", "the backup was not running at `--time`")
 def times_without_a_backup(trial):
     with trial.backing_up() as backup:
         known = trial.catch_up()
@@ -343,7 +342,7 @@ def corrupt_alarm(trial):
         check(trial.restore(source=file)["warnings"] == [], "the alarm was disarmed")
 
 
-@row("again", "the same backup is restored a second time", "the directory or the members hold data already")
+@row("again")
 def second_restore(trial):
     file = trial.home / "saved.db"
     trial.store.call("lease/grant", ID=7, TTL=900)
@@ -411,10 +410,9 @@ def try_rows(context, group):
 
 
 def scenario_table(context):
-    """The manual's table and these tests have the same rows."""
-    section = (ROOT / "docs/backup.md").read_text().split("## When something interferes")[1].split("\n## ")[0]
-    cells = {line.split(" | ")[0][2:] for line in section.splitlines() if line.startswith("| ")} - {"While saving", "While restoring"}
-    check(cells == set(ROWS), f"only in the manual, or only in the tests: {cells ^ set(ROWS)}")
+    """Each row of the manual's tables is covered by a scenario."""
+    for title in ("While saving", "While restoring"):
+        check_covered("backup.md", title, ROWS)
 
 
 def scenario_running(context):

@@ -5,7 +5,7 @@ import subprocess
 from backups import PASSWORDS, Store, check_same, run
 from etcd_programs import ENVIRONMENT, Etcdctl, fetch, folder_of
 from harness import check, wait_for
-from import_table import ROWS, Site, digests_of, documented_rows, run_rows
+from import_table import Site, check_manual, digests_of, run_rows
 from scenarios_etcd_membership import found, servers
 
 FLAGS = ("--bcrypt-cost=4",)
@@ -122,8 +122,8 @@ def check_refused(server, program, why):
 
 
 def scenario_before_an_import(context):
-    """docs/moving.md has the rows that are tested. A directory that may lack writes is refused, and the way out works."""
-    check(documented_rows() == list(ROWS), f"the page and the test differ: {set(documented_rows()) ^ set(ROWS) or 'in their order'}")
+    """Each row of docs/moving.md is tested. A directory that may lack writes is refused, and the way out works."""
+    check_manual()
     run_rows("before", Site(context, fetch()))
 
 

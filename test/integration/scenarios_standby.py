@@ -12,7 +12,7 @@ from certificates import Authority
 from etcd_programs import ENVIRONMENT, Etcdctl, endpoints, fetch, run_program
 from harness import NET, RAFT_PORT, ROOT, Process, b64, check, metric, wait_for
 from netns import Network
-from standbys import Source, Standby, link_to, put_many, row
+from standbys import Source, Standby, link_to, put_many
 
 AS_ROOT = ["--user", f"root:{PASSWORDS['root']}"]
 
@@ -144,7 +144,6 @@ def scenario_leases(context):
         check(source.store.call("kv/range", key=b64("held")).get("kvs"), "the fenced source has ended the lease")
 
 
-@row("following", "compacts what the standby lacks")
 def scenario_starts_again(context):
     """A compaction overtakes a standby that was down: it loads again and says so, and a watch from before is told."""
     with Source(context) as source, Standby(context, source.urls()) as standby:
@@ -232,7 +231,6 @@ def scenario_refusals(context):
         check(not source.alarms(), "the source was fenced")
 
 
-@row("following", "is restored")
 def scenario_restored_source(context):
     """A source that was restored is refused, whether it is behind, ahead, or moved far ahead. The standby keeps the lost writes."""
     for later_writes, flags in ((0, ()), (60, ()), (1, ("--bump-revision", "1000000", "--mark-compacted"))):
@@ -265,8 +263,6 @@ def scenario_restored_source(context):
             check(len(standby.store.keys()) == 501 and not source.alarms(), "the lost writes are gone, or the restored source is fenced")
 
 
-@row("following", "stops for good")
-@row("promoted", "comes back after `--force`")
 def scenario_force(context):
     """--force is refused while the source answers. It says what may be missing, and a source that comes back is fenced."""
     with Source(context) as source, Source(context, first=205) as other, Standby(context, source.urls()) as standby:
@@ -291,8 +287,6 @@ def scenario_force(context):
         standby.wait_status(f"It has the missing revisions {unseen} to {unseen}")
 
 
-@row("following", "is fenced by another standby")
-@row("promoting", "is fenced by another standby")
 def scenario_undone(context):
     """A source that another standby has fenced is not taken over, and clients go on at a standby whose promotion was undone."""
     with Source(context, "whitewater") as source, Standby(context, source.urls()) as standby:
@@ -313,7 +307,6 @@ def scenario_undone(context):
         check(standby.put("after", "v") == source.store.revision(), "writes do not reach the source again")
 
 
-@row("following", "forgets the standby's own TLS")
 def scenario_tls(context):
     """The source is reached with TLS and a certificate, and a server with another name or authority is refused. So is a client
     without a certificate."""

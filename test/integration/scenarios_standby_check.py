@@ -2,12 +2,11 @@
 import time
 
 from etcd_programs import Etcdctl, run_program
-from harness import FAST, ROOT, b64, check, metric, wait_for
+from harness import FAST, b64, check, metric, wait_for
+from interference import check_covered
 from standbys import ROWS, Source, Standby, etcdctl, row
 
 
-@row("following", "is left at the source, and writes")
-@row("following", "restarts the standby's leader")
 def scenario_writer(context):
     """A job that writes every few seconds is found between its runs, also by the next leader, and counts until it has moved."""
     with Source(context) as source, Standby(context, source.urls(), environment=FAST) as standby:
@@ -29,8 +28,6 @@ def scenario_writer(context):
         check("writes have been watched for" in said and '"reports/1"' in said, said)
 
 
-@row("following", "is left at the source, and reads or watches")
-@row("promoted", "is left at the source, and reads or watches")
 def scenario_readers(context):
     """Readers and watchers are counted at every member of the source, before and after the promotion. A health probe is none."""
     with Source(context, count=3) as source, Standby(context, source.urls(source.hosts[:1]), count=1) as standby:
@@ -50,8 +47,6 @@ def scenario_readers(context):
             check(metric(standby.members[0], "whitewater_standby_source_has_clients") == 1, "no metric tells it")
 
 
-@row("following", "is left at the source, and renews a lease")
-@row("following", "elects a leader")
 def scenario_holder(context):
     """One holder is found among many leases, also just after an election. The election makes no holder of the others."""
     with Source(context, count=3, flags=["--unsafe-no-fsync", "--election-timeout", "3000"]) as source, \
@@ -70,7 +65,7 @@ def scenario_holder(context):
         check("has not renewed them yet: 600; wait 3" in standby.ask("status"), standby.ask("status"))
 
 
-@row("following", "has members that differ")
+@row("the source's members differ")
 def scenario_members_differ(context):
     """One member of the source has another value at the same revision. Only one of the others is in source_endpoints."""
     for value in ("right", "wrong"):
@@ -88,7 +83,6 @@ def scenario_members_differ(context):
         wait_for("verify passes", lambda: (one := standby.attempt("verify")).returncode == 0 and "were not compared" in one.stdout, 30)
 
 
-@row("following", "forgets the source's limits")
 def scenario_limits(context):
     """Limits that are lower than the source's stop `verify` and the check, until they are raised or accepted."""
     with (Source(context, flags=["--max-txn-ops", "500", "--max-request-bytes", "1800000"]) as source,
@@ -106,9 +100,5 @@ def scenario_limits(context):
 
 
 def scenario_table_of_the_manual(context):
-    """Each row of "What can interfere" in docs/standby.md has a scenario, and each phase has a row for each party."""
-    section = (ROOT / "docs/standby.md").read_text().partition("## What can interfere")[2].partition("\n## ")[0]
-    rows = [[cell.strip() for cell in line.split("|")[1:4]] for line in section.splitlines() if line.startswith("| ")][1:]
-    documented = {(phase, event) for phase, _, event in rows}
-    check(documented == ROWS, f"only in the manual: {documented - ROWS}; only in the scenarios: {ROWS - documented}")
-    check(len({(phase, party) for phase, party, _ in rows}) == 4 * 4, "a phase lacks a party")
+    """Each row of "What can interfere" in docs/standby.md is covered by a scenario."""
+    check_covered("standby.md", "Situation", ROWS)

@@ -39,8 +39,6 @@ def keep_forgotten_holder(context, kind):
             wait_for("the lock goes to the next client", lambda: has_lock(moved), 30)
 
 
-@row("promoted", "is left at the source, and renews a lease")
-@row("promoted", "restarts, or elects a leader")
 def scenario_forgotten_holder(context):
     """A holder that was left at etcd keeps its lock here, also across a new leader on both sides, until it stops."""
     keep_forgotten_holder(context, "3.6")
@@ -56,8 +54,7 @@ def scenario_forgotten_holder_at_etcd_3_4(context):
     keep_forgotten_holder(context, "3.4")
 
 
-@row("promoted", "is cut")
-@row("promoted", "removes `source_endpoints`")
+@row("the link fails after the promotion")
 def scenario_cut_off(context):
     """While the source cannot be asked its leases are kept, and the others end. The operator ends that."""
     with Source(context) as source, link_to(source) as (relays, urls), Standby(context, urls, count=1) as standby:
@@ -72,8 +69,6 @@ def scenario_cut_off(context):
             wait_for("the lock goes to the next client", lambda: has_lock(moved), 30)
 
 
-@row("promoted", "stops the source")
-@row("promoted", "imports the source's data")
 def scenario_source_stops(context):
     """Once nothing listens at the source, its holders' locks end. Its directory is refused, without advice to lift the fence."""
     with Source(context) as source, Standby(context, source.urls(), count=1) as standby:
@@ -105,7 +100,6 @@ def lift_fence(context, kind, lift):
         check("lifted" in standby.ask("promote"), "a repeated promote says that all is well")
 
 
-@row("promoted", "lifts the fence")
 def scenario_lifted_fence(context):
     """A fence that `alarm disarm` has lifted is raised again, and writes that have passed are named."""
     lift_fence(context, "3.6", lambda source: Etcdctl(source.urls()).out("alarm", "disarm"))
@@ -119,7 +113,6 @@ def scenario_fence_without_effect(context):
     lift_fence(context, "3.4", lift)
 
 
-@row("following", "restores the standby from its backup")
 def scenario_restored_standby(context):
     """It serves nothing and ends no lease while it has a source. Without one it serves its data."""
     with Source(context) as source, Standby(context, source.urls(), count=1) as standby:
@@ -145,7 +138,6 @@ def scenario_restored_standby(context):
         standby.put("own", "v")
 
 
-@row("following", "runs `promote --force`")
 def scenario_force_beside_members(context):
     """--force is refused while a member of the source runs that is in no option, and has no majority."""
     with Source(context, count=3) as source, Standby(context, source.urls(source.hosts[:1]), count=1) as standby:
@@ -158,7 +150,6 @@ def scenario_force_beside_members(context):
         check("not known" not in said, said)
 
 
-@row("following", "removes the source's options, and runs `promote --force`")
 def scenario_force_without_the_options(context):
     """Members that cannot ask the source need --source-is-stopped. That flag does not outweigh a source that answers."""
     with Source(context, "whitewater") as source, Standby(context, source.urls(), environment=FAST) as standby:
@@ -174,10 +165,8 @@ def scenario_force_without_the_options(context):
         standby.put("own", "v")
 
 
-@row("promoting", "ends the command")
-@row("promoting", "is cut")
-@row("promoting", "lifts the fence")
-@row("promoting", "is left at the source, and writes")
+@row("you interrupt `promote`")
+@row("the link fails during the promotion")
 def scenario_disturbed_promotion(context):
     """A promotion whose link is cut or whose fence is lifted is undone. One whose command is killed goes on."""
     with Source(context) as source, link_to(source, 0.1) as (relays, urls), Standby(context, urls, count=1) as standby:

@@ -17,10 +17,6 @@ def enable_auth(source):
     source.store.call("auth/enable")
 
 
-@row("loading", "promotes")
-@row("loading", "calls the standby")
-@row("loading", "restarts")
-@row("loading", "is cut")
 def scenario_disturbed_load(context):
     """Nothing is served or promoted before the first load has ended, and a load that is disturbed begins again."""
     with Source(context) as source, link_to(source, 0.3) as (relays, urls), Standby(context, urls, count=1) as standby:
@@ -40,7 +36,6 @@ def scenario_disturbed_load(context):
         check("All 3000 keys" in standby.ask("verify"), "a key is missing")
 
 
-@row("following", "deletes many keys at once")
 def scenario_large_delete(context):
     """One delete of 100,000 keys is followed without a snapshot, and so is one that puts a deleted key again."""
     with Source(context, flags=["--unsafe-no-fsync", "--max-txn-ops", "5000"]) as source, Standby(context, source.urls(), count=1) as standby:
@@ -59,7 +54,7 @@ def scenario_large_delete(context):
             standby.wait_following()
 
 
-@row("following", "goes through grpc-proxy")
+@row("the standby follows through `etcd grpc-proxy`")
 def scenario_proxy(context):
     """Keys, leases and compactions come through etcd's proxy, and so does the fence."""
     proxy = f"{NET}.210:{CLIENT_PORT}"
@@ -78,7 +73,6 @@ def scenario_proxy(context):
         standby.wait_status("the source is fenced")
 
 
-@row("following", "lets tokens expire")
 def scenario_tokens_expire(context):
     """The standby logs in again by itself, and neither a client nor the check notices."""
     key = password_file(context)
@@ -100,7 +94,6 @@ def scenario_tokens_expire(context):
         check(not standby.logged("missing permissions"), f"{standby.logged('missing permissions')}")
 
 
-@row("following", "enables auth")
 def scenario_auth_comes_later(context):
     """Once the source asks for a login, no client reads or writes without one: with a password at the standby, or without."""
     for options in ({}, {"source_password_file": password_file(context)}):
@@ -121,7 +114,6 @@ def scenario_auth_comes_later(context):
             wait_for("it is open again", lambda: standby.store.ask("kv/put", {"key": b64("k")}).status == 200, 60)
 
 
-@row("following", "is cut")
 def scenario_cut_off(context):
     """A standby without its source fails its probes and ends the watches that need a leader, as a member of etcd without a majority."""
     relay = f"http://{NET}.210:{CLIENT_PORT}"  # else the standby finds the source by the URL that it advertises
@@ -137,7 +129,6 @@ def scenario_cut_off(context):
         standby.wait_ready()
 
 
-@row("following", "is cut at the leader alone")
 def scenario_leader_lacks_source(context):
     """It hands over, and --force is refused meanwhile."""
     with Source(context) as source, link_to(source) as (relays, urls), Standby(context, source.urls(), environment=FAST) as standby:
@@ -153,7 +144,6 @@ def scenario_leader_lacks_source(context):
             wait_for("that member is not ready", lambda: not lacking.is_ready() and other.is_ready(), 20)
 
 
-@row("following", "stands still at one address of a name")
 def scenario_several_addresses(context):
     """Whichever member of the source stands still, the standby goes on at another address of the one name."""
     with Source(context, count=3) as source, Standby(context, f"http://source.cluster.local:{CLIENT_PORT}", count=1) as standby:
@@ -180,7 +170,6 @@ def scenario_rotating_addresses(context):
             wait_for("the watch ends", lambda: not watched(), 10)
 
 
-@row("following", "is slow")
 def scenario_slow_source(context):
     """A source that takes over two seconds for each answer is still followed."""
     with Source(context) as source, link_to(source) as (relays, urls), Standby(context, urls, count=1) as standby:
@@ -191,7 +180,6 @@ def scenario_slow_source(context):
         wait_for("a linearizable read", lambda: b'"kvs"' in standby.store.ask("kv/range", {"key": b64("k")}).body, 90)
 
 
-@row("following", "floods the standby")
 def scenario_flood(context):
     """Large writes that wait for the source count against the memory."""
     with (Source(context, flags=["--unsafe-no-fsync"]) as source, Standby(context, source.urls(), count=1, memory_bytes="256MiB") as standby,

@@ -12,7 +12,7 @@ from etcd_programs import ENVIRONMENT, endpoints, run_program, start_program
 from harness import FAST, NET, RAFT_PORT, b64, check, metric, wait_for
 from kube_apiservers import ApiServer, Controller
 from scenarios_etcd_clients import APPLICATIONS
-from standbys import Clients, Source, Standby, cut, link_to, put_many, row
+from standbys import Clients, Source, Standby, cut, link_to, put_many
 
 RATE = int(os.environ.get("WHITEWATER_TAKEOVER_RATE", 300))
 ROUNDS = int(os.environ.get("WHITEWATER_TAKEOVER_ROUNDS", 2))
@@ -79,7 +79,6 @@ def scenario_etcd_3_5(context):
     take_over(context, "3.5")
 
 
-@row("promoting", "writes through the standby")
 def scenario_etcd_3_6(context):
     """The same from etcd 3.6."""
     take_over(context, "3.6")
@@ -258,7 +257,6 @@ class Round:
         return "promoted" if first.returncode == 0 else "undone" if "undone" in said else "repeated"
 
 
-@row("promoting", "loses a member")
 def scenario_faults(context):
     """A member of either side is killed at a random step, or the link is cut: nothing is lost, and there are never two writers."""
     for _ in range(ROUNDS):

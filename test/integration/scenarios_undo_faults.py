@@ -1,4 +1,4 @@
-"""Every step of an undo at which a person or the machine can interfere. Each scenario names its rows of the table in docs/undo.md."""
+"""Every step of an undo at which a person or the machine can interfere. `covers` marks the rows of the table in docs/undo.md."""
 import datetime
 import json
 import os
@@ -11,29 +11,26 @@ import subprocess
 import threading
 import time
 
-import manual
 from backups import PASSWORDS, run, wipe
 from etcd_programs import ENVIRONMENT
 from harness import Cluster, b64, check, slowdown, wait_for
+from interference import check_covered
 from undoing import DROP, FULLY, SINGLE, Keys, Proxy, etcd, whitewater
 
 COVERED = []
 
 
-def covers(*rows):
-    COVERED.extend(rows)
+def covers(row):
+    COVERED.append(row)
     return lambda scenario: scenario
 
 
 def scenario_table(context):
-    """The manual's table has exactly the rows that the scenarios cover."""
-    rows = [(next(iter(cells.values())), None) for title in ("Before it writes", "While it writes", "Afterwards")
-            for _, cells in manual.rows("undo.md", title)]
-    problems = manual.differences("undo.md", rows, [(row, None) for row in COVERED])
-    check(not problems, "\n".join(problems))
+    """Each row of the manual's table is covered by a scenario."""
+    check_covered("undo.md", "Situation", COVERED)
 
 
-@covers("the backup is of another cluster", "the endpoints lead to another cluster meanwhile", "the saved file is damaged, or of another cluster")
+@covers("the backup is of another cluster")
 def scenario_other_cluster(context):
     """Nothing of one cluster gets into another one, unless the operator names it."""
     with whitewater(context) as ours, etcd(context) as theirs, Proxy(ours.endpoints) as proxy:
@@ -61,7 +58,7 @@ def scenario_other_cluster(context):
         check(theirs.values() == values, f"etcd has {theirs.values()}")
 
 
-@covers("the point is compacted, lies in a gap of the backup, or has not come yet", "a file of the backup is damaged")
+@covers("the point is compacted, in a gap of the backup, or in the future")
 def scenario_gaps(context):
     """A point that no source holds is refused with the nearest one that it does."""
     with whitewater(context) as keys:
@@ -132,7 +129,7 @@ def scenario_permissions(context):
             check_permissions(keys)
 
 
-@covers("a quota would stop it", "a quota or a permission is taken away")
+@covers("the keys would exceed a quota")
 def scenario_quotas(context):
     """A quota is foreseen exactly. One that comes in between stops the undo, and its file finishes it."""
     with whitewater(context) as keys, Proxy(keys.endpoints) as proxy:
@@ -154,7 +151,6 @@ def scenario_quotas(context):
             keys.says("Wrote 1 of 1", "undo", "k/0001", "--to", point, "--yes")
 
 
-@covers("a compaction removes the point while it plans", "the history or the backup goes while it asks")
 def scenario_history_goes(context):
     """A plan that loses its source is refused, and a backup then serves. A finished plan needs no source."""
     with whitewater(context) as keys, Proxy(keys.endpoints) as proxy:
@@ -171,7 +167,6 @@ def scenario_history_goes(context):
         check(keys.values() == values, "keys are missing")
 
 
-@covers("the plan cannot be saved", "the answer is not yes, or the command is killed", "a second undo plans in the same `--save-in`")
 def scenario_before_the_answer(context):
     """Until its plan is saved and confirmed, an undo changes nothing."""
     with whitewater(context) as keys:
@@ -217,7 +212,7 @@ def check_others_write(keys):
     check(keys.values() == {**theirs, b"k/changed": b"new", b"k/added": b"new", b"k/0008": b"later"}, keys.values())
 
 
-@covers("somebody writes a key of the plan", "a key is written before the undo is taken back")
+@covers("somebody writes a key of the plan")
 def scenario_others_write(context):
     """Neither an undo nor taking it back overwrites what somebody else has written, here and at etcd."""
     for store in (whitewater, etcd):
@@ -225,7 +220,7 @@ def scenario_others_write(context):
             check_others_write(keys)
 
 
-@covers("it is killed, or gets Ctrl-C", "it is run once more")
+@covers("the command is killed, or the cluster is down for `--timeout`")
 def scenario_killed(context):
     """After a kill at any write, the same command or the file finishes it. The first file takes all of it back."""
     with whitewater(context) as keys, Proxy(keys.endpoints) as proxy:
@@ -254,7 +249,7 @@ def scenario_killed(context):
                 check(keys.values() == before, f"taken back after write {number}: {keys.values()}")
 
 
-@covers("an answer is lost, or the leader fails", "the cluster stays away for `--timeout`", "a second undo writes the same keys")
+@covers("the command is killed, or the cluster is down for `--timeout`")
 def scenario_cluster_fails(context):
     """Each key is written once, whatever becomes of an answer, a member, or a second undo."""
     with Cluster(context) as cluster:
@@ -284,7 +279,7 @@ def scenario_cluster_fails(context):
             check_once(values)
 
 
-@covers("a member that was frozen delivers a write after the take-back")
+@covers("a frozen member delivers a write after `--take-back`")
 def scenario_late_write(context):
     """An attempt that was given up writes nothing after a take-back. Only the first batch has no such guard, and the command says so."""
     with whitewater(context) as keys, Proxy(keys.endpoints) as proxy:
@@ -301,7 +296,7 @@ def scenario_late_write(context):
             check(not keys.values(), f"write {number} has arrived after the take-back")
 
 
-@covers("the members take only smaller requests")
+@covers("a key exceeds the members' request limit")
 def scenario_small_requests(context):
     """Batches shrink to the members' limits. A key that fits no request is named, and the others come back."""
     with Cluster(context, count=1, environment=SINGLE) as cluster:
@@ -321,7 +316,6 @@ def scenario_small_requests(context):
         check(keys.values() == values, "keys are missing")
 
 
-@covers("the backup's folder also holds an earlier cluster that has reached the revision")
 def scenario_folder_of_two_clusters(context):
     """After a restore, a revision that the earlier cluster in the folder has reached is used only with --cluster."""
     with Cluster(context, count=1, environment=SINGLE) as cluster:

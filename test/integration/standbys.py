@@ -16,9 +16,9 @@ CLIENT_PORT = 2379
 ROWS = set()  # of the table "What can interfere" in docs/standby.md
 
 
-def row(phase, event):
-    """The scenario tests that row."""
-    ROWS.add((phase, event))
+def row(situation):
+    """Marks a scenario as the test of this row."""
+    ROWS.add(situation)
     return lambda scenario: scenario
 
 
