@@ -1,530 +1,525 @@
-# Every value with its reason. README.md is made from these comments: tools/helm/readme writes it.
+# This file is the reference for the chart's values. README.md describes the tasks. Paths such as docs/tls.md are in the repository.
 
 global:
-  # -- Registry of the image, in place of `image.registry`
+  # If set, this registry overrides `image.registry`.
   imageRegistry: ""
-  # -- Names of pull secrets, in addition to `image.pullSecrets`
+  # The pods use these pull secrets in addition to `image.pullSecrets`.
   imagePullSecrets: []
 
-# -- Replaces the chart's name in the names of objects
+# This replaces the chart's name in the names of objects.
 nameOverride: ""
-# -- Replaces the whole name of the objects; at most 52 characters
+# This replaces the full name of the objects. It can have at most 52 characters.
 fullnameOverride: ""
-# -- Namespace of the objects, instead of the release's. It must exist. Choose it at the installation: volumes cannot follow a change
+# The objects go into this existing namespace instead of the release's. Choose it at installation, because volumes cannot move.
 namespaceOverride: ""
-# -- Labels of every object
+# Every object gets these labels.
 commonLabels: {}
-# -- Annotations of every object
+# Every object gets these annotations.
 commonAnnotations: {}
 
 image:
-  # -- Registry of the image. Empty: the nodes must have the image already, as after `./dev kind up`
+  # The image is pulled from this registry. If it is empty, the nodes must already have the image, as after `./dev kind up`.
   registry: ""
-  # -- Name of the image
+  # This is the name of the image.
   repository: whitewater
-  # -- Tag of the image. `1` is whichever 1.x a node or the registry has, so name a full version to upgrade. Empty: the chart's version. Write it in quotes, or with `--set-string`, if it looks like a number: 1.10 would become 1.1
+  # The tag `1` is whichever 1.x version a node or the registry has, so give a full version to upgrade. If it is empty, the chart's version
+  # is used. Quote a tag that looks like a number, or use `--set-string`: 1.10 would become 1.1.
   tag: "1"
-  # -- Digest of the image (`sha256:...`); replaces the tag
+  # A digest (`sha256:...`) replaces the tag.
   digest: ""
-  # -- IfNotPresent, Always or Never
+  # The policy is IfNotPresent, Always or Never.
   pullPolicy: IfNotPresent
-  # -- Names of pull secrets
+  # These are the names of the pull secrets.
   pullSecrets: []
 
-# -- Number of members. Use an odd number: 4 members survive no more failures than 3. Change it at any time, by an upgrade
+# This is the number of members, which any upgrade may change. Use an odd number: 4 members survive no more failures than 3.
 replicaCount: 3
 
 discovery:
-  # -- How members find each other: `dns` (SRV records of the headless service), `kubernetes` (the Kubernetes API) or `file` (a file that an init
-  # container writes)
+  # Members find each other through `dns` (SRV records of the headless Service), `file` (written by an init container) or `kubernetes` (the
+  # Kubernetes API). Only `kubernetes` needs a Role. With it, the members of pods that are scaled away leave the cluster by themselves.
   mode: dns
   kubernetes:
-    # -- Lifetime of the service account's token; the kubelet renews it
+    # The service account's token is valid for this long. The kubelet renews it.
     tokenExpirationSeconds: 3600
-    # -- Where the token is mounted
+    # The token is mounted at this path.
     mountPath: /var/run/secrets/kubernetes.io/serviceaccount
   file:
-    # -- Peers that the init container must find before it writes the file. 0: a majority of `replicaCount`
+    # The init container writes the file once it has found this many peers. 0 means a majority of `replicaCount`.
     minPeers: 0
-    # -- Time-out of the init container, which is then started again
+    # After this time the init container fails, and Kubernetes restarts it.
     timeout: 60s
 
 bootstrap:
-  # -- Smallest number of members that must agree before they form a new cluster. It is never less than `replicaCount`, nor than it was before:
-  # leave it empty, unless you render templates without a cluster (Argo CD, `helm template`) and the cluster has shrunk
+  # This many members must agree to bootstrap a new cluster. The chart never uses less than `replicaCount` or its earlier number. Set it
+  # only if you render without a cluster (Argo CD, `helm template`) and the cluster has shrunk.
   expect:
-  # -- Allows a cluster of one member (`replicaCount: 1`), which survives no failure
+  # This allows a cluster of one member (`replicaCount: 1`), which survives no failure.
   single: false
-  # -- Shared secret: members form a cluster only with members that have the same token
+  # Members form a cluster only with members that have the same token.
   token: ""
   existingSecret:
-    # -- Secret with the token, instead of `bootstrap.token`
+    # The token is read from this Secret instead of `bootstrap.token`.
     name: ""
-    # -- Its key
+    # This key of the Secret holds the token.
     key: token
 
 tls:
   members:
-    # -- Members authenticate each other and encrypt. To turn it off in a running cluster, see [TLS](#tls)
+    # Members authenticate each other and encrypt their traffic. Before you turn this off in a running cluster, read
+    # docs/runbooks/rollback-without-tls.md.
     enabled: true
-    # -- Shared secrets, each `{generated: ID}` or `{existingSecret: NAME, key: secret}`. Members that share one of them accept each other
+    # Members that share one of these secrets accept each other. Each is `{generated: ID}` or `{existingSecret: NAME, key: secret}`.
     secrets: [{generated: a}]
-    # -- Certificates, each `{generated: ID}`, `{certManager: ID}` or `{existingSecret: NAME}`. Members show the first and trust the CAs of all
+    # Members present the first certificate and trust the CAs of all. Each is `{generated: ID}`, `{certManager: ID}` or `{existingSecret:
+    # NAME}`.
     certificates: []
-    # -- Secret whose key `ca.crl` lists revoked certificates of members
+    # The key `ca.crl` of this Secret lists revoked member certificates.
     crlSecret: ""
-    # -- Never accept plain text from members: not before the cluster has closed, and not after `whitewater peers open`
+    # Members never accept plain text from each other, even before the cluster has closed or after `whitewater peers open`.
     refusePlainText: false
-    # -- Confirms an upgrade that may lock members out: the number of its revision. The refusal names it
+    # To confirm an upgrade that may lock members out, set this to the revision that the chart's refusal prints.
     confirmRevision:
   clients:
-    # -- Certificates, written as those of the members. Clients see the first; further ones are made in advance, for a change of the CA
+    # The entries have the same form as the members' certificates. Clients see the first. Further ones prepare a change of the CA.
     certificates: []
-    # -- Secrets whose key `ca.crt` holds CAs of clients, for mTLS. Each client that uses TLS then needs a certificate from one of them
+    # For mTLS, list Secrets whose key `ca.crt` holds the clients' CAs. Every TLS client then needs a certificate from one of them.
     caSecrets: []
-    # -- Secret whose key `ca.crl` lists revoked certificates of clients
+    # The key `ca.crl` of this Secret lists revoked client certificates.
     crlSecret: ""
-    # -- Refuse clients without TLS. Probes and metrics stay open
+    # Members refuse clients without TLS. Probes and metrics stay open.
     refusePlainText: false
-    # -- With `refusePlainText`, sidecars and port-forwards may still use plain text, without a certificate ([more](#strict-ports))
+    # Sidecars and port-forwards may use plain text without a certificate, even with `refusePlainText`.
     trustLoopback: true
 
-# -- Port 8090 of a pod serves only members, and port 2379 accepts no member's credential ([more](#strict-ports))
+# A pod's port 8090 serves only members, and its port 2379 accepts no member credentials. See "Strict ports" in README.md.
 separatePorts: false
 
 auth:
-  # -- Create the user root and require users, if that was never on in this cluster ([more](#authentication))
+  # Members create the user root and require clients to log in. This has no effect if authentication was ever on in this cluster.
   enabled: false
   rootPassword:
-    # -- Secret with root's first password. A later change of it has no effect
+    # This Secret holds root's first password. Changing it later has no effect.
     existingSecret: ""
-    # -- Its key
+    # This key of the Secret holds the password.
     key: password
   jwt:
-    # -- Secret with the private key that signs JSON web tokens. Empty: simple tokens
+    # This Secret holds the private key that signs JSON web tokens. If it is empty, members issue simple tokens.
     existingSecret: ""
-    # -- Its key
+    # This key of the Secret holds the private key.
     key: jwt.key
-    # -- `RS`, `PS`, `ES` or `HS` with 256, 384 or 512, or `EdDSA`
+    # The method is `EdDSA`, or one of `RS`, `PS`, `ES` and `HS` followed by 256, 384 or 512.
     signMethod: RS256
-    # -- Lifetime of a token
+    # A token is valid for this long.
     ttl: 5m
 
-# -- Further options of the server, for example `log_level: debug`; `whitewater serve -h` lists them. Those marked `live` change without a restart,
-# within two minutes. Other changes restart the members, one at a time. `extraEnv` wins over it
+# These are further server options, such as `log_level: debug`. `whitewater serve -h` lists them. Options marked `live` take effect within
+# two minutes. Other changes restart the members one at a time. `extraEnv` overrides these options.
 config: {}
 
 service:
-  # -- Type of the client service. It sends clients to ready members only
+  # This is the type of the client Service, which leads only to ready members.
   type: ClusterIP
-  # -- Port of the client service. A service of the type ClusterIP also has etcd's port 2379
+  # The client Service listens on this port. With the type ClusterIP it also has etcd's port 2379.
   port: 8090
-  # -- Port on the nodes, for the types NodePort and LoadBalancer
+  # The types NodePort and LoadBalancer use this port on the nodes.
   nodePort:
-  # -- Annotations of the client service
+  # The client Service gets these annotations.
   annotations: {}
-  # -- Addresses (CIDR) that may use the load balancer
+  # Only these address ranges (CIDR) may use the load balancer.
   loadBalancerSourceRanges: []
-  # -- `Cluster` or `Local`, for the types NodePort and LoadBalancer
+  # For the types NodePort and LoadBalancer, the policy is `Cluster` or `Local`.
   externalTrafficPolicy: ""
-  # -- `PreferClose` sends a client to a member in its own zone, so that its watches cause no traffic between zones. Needs Kubernetes 1.31
+  # `PreferClose` sends a client to a member in its own zone, so that its watches cause no traffic between zones. It needs Kubernetes 1.31.
   trafficDistribution: ""
-  # A service for each member, for clients that need a certain one.
   perPod:
-    # -- Create a service for each member
+    # This creates a Service for each member, for clients that need a particular member.
     enabled: false
-    # -- Type of these services
+    # These Services have this type.
     type: ClusterIP
-    # -- Annotations of these services
+    # These Services get these annotations.
     annotations: {}
   leader:
-    # -- Create a service that sends clients to the leader. Needs `discovery.mode: kubernetes`
+    # This creates a Service that leads to the leader. It needs `discovery.mode: kubernetes`.
     enabled: false
-    # -- Annotations of this service
+    # The leader's Service gets these annotations.
     annotations: {}
   headless:
-    # -- Annotations of the headless service
+    # The headless Service gets these annotations.
     annotations: {}
 
 persistence:
-  # -- Create a volume for each member. Without volumes, a deleted pod loses its data, and deleting all pods loses everything
+  # Each member gets a volume. Without volumes, a deleted pod loses its data, and deleting all pods loses everything.
   enabled: true
-  # -- Size of each volume. The log takes up to 4 GiB of it, at most half (`config.log_budget_bytes`). To enlarge it later, see [above](#enlarge-the-volumes)
+  # Each volume has this size. The log takes up to 4 GiB (`config.log_budget_bytes`), but at most half. To change the size later, see
+  # "Enlarge the volumes" in README.md.
   size: 10Gi
-  # -- Storage class; empty: the cluster's default. It must be block storage: the server refuses network file systems
+  # The class must provide block storage, because the server refuses network file systems. If it is empty, the default class is used.
   storageClass: ""
-  # -- Access modes; `ReadWriteOncePod` is safer where the storage driver supports it
+  # `ReadWriteOncePod` is safer if the storage driver supports it.
   accessModes: [ReadWriteOnce]
-  # -- Annotations of the volume claims
+  # The volume claims get these annotations.
   annotations: {}
-  # -- Labels of the volume claims
+  # The volume claims get these labels.
   labels: {}
   log:
-    # -- Give the Raft log a volume of its own, so that compactions of the store do not slow down its writes. Choose it at the installation; it cannot be
-    # changed later
+    # The Raft log gets its own volume, so that compactions of a large store do not slow down its writes. This cannot be changed after
+    # installation.
     enabled: false
-    # -- Size of each of these volumes. The log takes up to 4 GiB, at most half
+    # Each log volume has this size. The log takes up to 4 GiB, but at most half.
     size: 10Gi
-    # -- Storage class; empty: that of `persistence.storageClass`
+    # If this is empty, `persistence.storageClass` is used.
     storageClass: ""
   retention:
-    # -- `Retain` or `Delete` the volumes when the release is uninstalled (Kubernetes 1.27 and later; older versions always retain them)
+    # `Delete` deletes the volumes when the release is uninstalled, and `Retain` keeps them. Kubernetes before 1.27 always keeps them.
     whenDeleted: Retain
-    # -- `Retain` or `Delete` the volume of a member that is removed
+    # `Delete` deletes the volume of a removed member, and `Retain` keeps it.
     whenScaled: Retain
 
 backup:
-  # -- Keep a [continuous backup](#back-up-and-restore) on a volume of its own, from which any recent revision can be restored. Members that have lost all
-  # volumes then wait for a restore
+  # One more pod keeps a continuous backup on its own volume, from which any recent revision can be restored. Members that have lost all
+  # volumes then wait for a restore.
   enabled: false
-  # -- How far back a restore can go
+  # A restore can go back this far.
   keep: 3d
-  # -- Time between two full snapshots
+  # The backup takes a full snapshot at this interval.
   fullEvery: 1d
   persistence:
-    # -- Size of the backup's volume: `keep` / `fullEvery` + 2 snapshots, and all that is written in that time. It outlasts `helm uninstall`
+    # The volume must hold `keep` / `fullEvery` + 2 snapshots, and everything written in that time. `helm uninstall` keeps it.
     size: 30Gi
-    # -- Storage class; empty: the cluster's default. Take one that does not fail together with the members' volumes
+    # Choose a class that does not fail together with the members' volumes. If it is empty, the default class is used.
     storageClass: ""
-    # -- A volume claim that exists, instead of a new one
+    # The backup uses this existing claim instead of a new one.
     existingClaim: ""
-  # -- Resources of the backup's container
+  # The backup's container gets these resources.
   resources:
     requests: {cpu: 10m, memory: 64Mi}
-  # -- Labels of the backup's pod
+  # The backup's pod gets these labels.
   podLabels: {}
-  # -- Annotations of the backup's pod
+  # The backup's pod gets these annotations.
   podAnnotations: {}
-  # -- Affinity of the backup's pod, for example to keep it off the members' nodes
+  # The backup's pod gets this affinity, for example to keep it off the members' nodes.
   affinity: {}
   rclone:
-    # -- Also copy the backup to this place of rclone, such as `s3:bucket/folder`. Nothing is deleted there: give the bucket a lifecycle rule
+    # rclone copies the backup to this path, such as `s3:bucket/folder`. It deletes nothing there, so give the bucket a lifecycle rule.
     remote: ""
-    # -- Secret with the variables that define the remote, such as `RCLONE_CONFIG_S3_TYPE`; also for a restore from it
+    # This Secret holds the variables that define the remote, such as `RCLONE_CONFIG_S3_TYPE`. A restore uses it too.
     existingSecret: ""
-    # -- Image with `rclone` and `sh`
+    # The image must contain `rclone` and `sh`.
     image: rclone/rclone:1.71
-    # -- Pause between two copies
+    # rclone waits this long between two copies.
     intervalSeconds: 60
-    # -- Resources of rclone's containers
+    # rclone's containers get these resources.
     resources:
       requests: {cpu: 10m, memory: 64Mi}
 
 restore:
-  # -- Found the cluster from a backup instead of empty: `/backup` for the backup's volume, a snapshot of Whitewater or etcd below it, or a place of
-  # rclone (a folder, or a file that ends in `.db`). No effect on a cluster that exists. The values `restore.*` act once: remove them afterwards
-  # ([runbook](../../docs/runbooks/restore.md#from-a-bucket-or-a-file))
+  # The cluster bootstraps from this backup. Give `/backup` for the backup's volume, a Whitewater or etcd snapshot below it, or an rclone
+  # path (a folder, or a file that ends in `.db`). An existing cluster is not affected. The `restore.*` values act once, so remove them
+  # afterwards. The steps are in docs/runbooks/restore.md#from-a-bucket-or-a-file.
   from: ""
-  # -- The cluster to restore, if the folder holds several: its id as `whitewater snapshot status` prints it, in quotes
+  # If the backup holds several clusters, give the id of one, in quotes, as `whitewater snapshot status` prints it.
   cluster: ""
-  # -- The state at this revision, instead of the newest
+  # The Job restores the state at this revision instead of the newest.
   revision:
-  # -- The state at this time, such as `2026-03-01T12:00:00Z`
+  # The Job restores the state at this time, such as `2026-03-01T12:00:00Z`.
   time: ""
-  # -- Keep revisions and history exactly, for a move from an etcd that takes no more writes. Otherwise the revision moves ahead
+  # This keeps revisions and history exactly, for a migration from an etcd that accepts no more writes. Otherwise the revision jumps ahead.
   keepRevisions: false
-  # -- Confirms a state from before an earlier restore: the id of the cluster that this one has made, in quotes. The refusal names it
+  # To confirm a state from before an earlier restore, set this to the cluster id that the refusal prints, in quotes.
   replaces: ""
-  # -- Resources of the restore's Job. It holds all keys in memory, without their values
+  # The restore Job gets these resources. It holds all keys in memory, without their values.
   resources:
     requests: {cpu: 100m, memory: 256Mi}
 
 standby:
-  # -- Client URLs of the members of an etcd or a Whitewater, which this release then follows ([more](#a-standby))
+  # The release follows the etcd or Whitewater cluster with these client URLs. See "A standby" in README.md.
   endpoints: []
-  # -- Secret whose `ca.crt` has the authorities of the source's certificates
+  # The key `ca.crt` of this Secret holds the CAs of the source's certificates.
   caSecret: ""
-  # -- Secret with `tls.crt` and `tls.key`, if the source asks for a client certificate
+  # If the source requires a client certificate, this Secret holds it in `tls.crt` and `tls.key`. The standby then refuses clients without a
+  # certificate too.
   certificateSecret: ""
-  # -- Serve clients without a certificate, although the source asks for one
+  # The standby serves clients without a certificate, even though the source requires one.
   allowOpen: false
-  # -- User at the source, who needs the role root
+  # The standby logs in at the source as this user, who needs the role root.
   user: root
   password:
-    # -- Secret with that user's password. Empty: the standby does not log in
+    # This Secret holds that user's password. If it is empty, the standby does not log in.
     existingSecret: ""
-    # -- Its key
+    # This key of the Secret holds the password.
     key: password
 
-# -- If a removed member's pod comes back with its old volume, it joins as a new member and keeps the old data in `removed-<node id>`. With `false` it
-# stays not ready
+# If a removed member's pod returns with its old volume, it joins as a new member and keeps the old data in `removed-<node id>`. With
+# `false` it never becomes ready.
 rejoinRemoved: true
 
 updateStrategy:
-  # -- RollingUpdate or OnDelete
+  # The type is RollingUpdate or OnDelete.
   type: RollingUpdate
-  # -- Update only the pods from this ordinal on
+  # Only the pods from this ordinal on are updated.
   partition: 0
-# -- Seconds that a pod must be ready before the next one is updated. At least 10: a new member votes after that time
+# A pod must be ready for this long before the next one is updated. Use at least 10, because a new member votes after that time.
 minReadySeconds: 10
-# -- Old revisions of the StatefulSet that Kubernetes keeps; empty: its default
+# Kubernetes keeps this many old revisions of the StatefulSet. If it is empty, Kubernetes' default applies.
 revisionHistoryLimit:
-# -- Time that a pod has to stop
+# A pod has this long to stop.
 terminationGracePeriodSeconds: 60
 
 drain:
-  # -- Hand over leadership before a pod stops (preStop hook `whitewater drain`)
+  # A preStop hook runs `whitewater drain`, which transfers the leadership before a pod stops.
   enabled: true
-  # -- Time-out of the hand-over, which takes less than a second if another member can lead
+  # The transfer times out after this long. It takes less than a second if another member can lead.
   timeoutSeconds: 20
-  # -- Seconds that a stopping member still accepts connections, until all nodes know that it is not ready
+  # A stopping member accepts connections for this long, until all nodes know that it is not ready.
   delaySeconds: 3
 
 scaleIn:
-  # -- Before an upgrade to a smaller `replicaCount`, a Job removes the members from the cluster, one at a time
+  # Before an upgrade to a smaller `replicaCount`, a Job removes the members from the cluster one at a time.
   enabled: true
-  # -- Time-out for each member
+  # Removing one member may take this long.
   stepTimeout: 60s
-  # -- Time-out of the Job in seconds; the upgrade then fails and no pod is removed. Keep it below helm's `--timeout` (5 minutes), or the Job goes on after
-  # helm has given up
+  # After this time the Job and the upgrade fail, and no pod is removed. Keep it below helm's `--timeout` (5 minutes), or the Job continues
+  # after helm has given up.
   activeDeadlineSeconds: 240
-  # -- Confirms a shrink after an upgrade that added members and failed: the number of that revision. The refusal names it
-  # ([why](#change-the-number-of-members))
+  # After a failed upgrade that added members, the chart refuses a shrink, because the smaller number usually comes from reused values. To
+  # confirm the shrink, set this to the revision that the refusal prints.
   despiteFailedRevision:
-  # -- Confirms that a shrink with Helm 4 after `kubectl scale` runs with `--force-conflicts`: the number of its revision. The refusal names it
+  # With Helm 4, a shrink after `kubectl scale` needs `--force-conflicts`. To confirm that you pass that flag, set this to the revision that
+  # the refusal prints.
   forcedRevision:
-  # -- Resources of the Job's pod, and of the Job that generates secrets
+  # This Job and the Job that generates Secrets get these resources.
   resources:
     requests: {cpu: 10m, memory: 32Mi}
 
 probes:
   startup:
-    # -- `/startupz`: the data is loaded and the member listens. The default allows ten minutes, for a long log
+    # `/startupz` succeeds once the data is loaded and the member listens. The defaults allow ten minutes, for a long log.
     enabled: true
     periodSeconds: 2
     timeoutSeconds: 2
     failureThreshold: 300
   liveness:
-    # -- `/livez`: the process responds. Does not depend on other members
+    # `/livez` succeeds while the process responds. It does not depend on other members.
     enabled: true
     periodSeconds: 10
     timeoutSeconds: 5
     failureThreshold: 6
   readiness:
-    # -- `/readyz`: the member knows a leader, is up to date and is not stopping
+    # `/readyz` succeeds while the member has a leader, is up to date and is not stopping.
     enabled: true
     periodSeconds: 2
     timeoutSeconds: 2
     failureThreshold: 3
 
 podDisruptionBudget:
-  # -- Limit how many members may be evicted at the same time, as when nodes are drained
+  # This limits how many members may be evicted at once, for example when nodes are drained.
   enabled: true
-  # -- Members that may be evicted at the same time. Empty: 1, or 0 if there are fewer than three members and no volumes. One or two members do not
-  # serve while one of them moves; `0` forbids that, and their nodes cannot be drained
+  # This many members may be evicted at once. The default is 1, or 0 if there are fewer than three members and no volumes. A cluster of one
+  # or two members is unavailable during an eviction. `0` prevents that, but blocks the drain of their nodes.
   maxUnavailable:
-  # -- `AlwaysAllow` lets members be evicted that are not ready; otherwise a broken one blocks the drain of its node (Kubernetes 1.27 and later)
+  # `AlwaysAllow` permits evicting members that are not ready, so that a broken member does not block a drain. It needs Kubernetes 1.27.
   unhealthyPodEvictionPolicy: AlwaysAllow
 
-# -- Put members on different nodes: `soft` if possible, `hard` always, `none`
+# `soft` puts members on different nodes if possible, `hard` requires it, and `none` sets no rule.
 podAntiAffinityPreset: soft
-# -- Affinity of the pods, instead of `podAntiAffinityPreset`
+# This affinity replaces `podAntiAffinityPreset`.
 affinity: {}
 topologySpread:
-  # -- Spread the members over zones
+  # This spreads the members over zones.
   enabled: true
-  # -- Node label that names the zone
+  # This node label holds the zone.
   topologyKey: topology.kubernetes.io/zone
-  # -- Largest difference in members between two zones
+  # The number of members in two zones may differ by this much.
   maxSkew: 1
-  # -- ScheduleAnyway or DoNotSchedule
+  # The choice is ScheduleAnyway or DoNotSchedule.
   whenUnsatisfiable: ScheduleAnyway
-  # -- `Honor` ignores zones whose nodes have taints that the pods do not tolerate (Kubernetes 1.26 and later)
+  # `Honor` ignores zones whose nodes have taints that the pods do not tolerate. It needs Kubernetes 1.26.
   nodeTaintsPolicy: Honor
-  # -- Further pod labels that must match, for example `controller-revision-hash` (Kubernetes 1.27 and later)
+  # These further pod labels must match, for example `controller-revision-hash`. This needs Kubernetes 1.27.
   matchLabelKeys: []
-# -- Further topology spread constraints
+# The members get these further constraints.
 topologySpreadConstraints: []
-# -- Node labels that all pods of the chart need
+# All pods of the chart need nodes with these labels.
 nodeSelector: {}
-# -- Tolerations of all pods
+# All pods get these tolerations.
 tolerations: []
-# -- Priority class of all pods
+# All pods get this priority class.
 priorityClassName: ""
-# -- Scheduler of all pods
+# All pods use this scheduler.
 schedulerName: ""
-# -- Runtime class of all pods
+# All pods use this runtime class.
 runtimeClassName: ""
-# -- DNS policy of all pods: `ClusterFirst`, `ClusterFirstWithHostNet`, or `None` with servers in `dnsConfig` that know the cluster's services
+# All pods use this policy: `ClusterFirst`, `ClusterFirstWithHostNet` or `None`. With `None`, the servers in `dnsConfig` must resolve the
+# cluster's Services.
 dnsPolicy: ""
-# -- DNS settings of all pods: `nameservers`, `searches`, `options`
+# All pods get these DNS settings (`nameservers`, `searches`, `options`).
 dnsConfig: {}
-# -- Further lines of `/etc/hosts` in all pods, each `{ip: ADDRESS, hostnames: [NAME]}`
+# All pods get these entries in `/etc/hosts`. Each is `{ip: ADDRESS, hostnames: [NAME]}`.
 hostAliases: []
 
-# -- Resources of a member. Set no CPU limit: throttling delays heartbeats. Set the memory limit equal to the request: without one a member sizes
-# itself for its whole node
+# Each member gets these resources. Set no CPU limit, because throttling delays heartbeats. Set the memory limit equal to the request:
+# without a limit, a member sizes itself for its whole node.
 resources:
   requests: {cpu: 100m, memory: 256Mi}
 
-# -- Security context of the pods
+# The pods get this security context.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
   fsGroupChangePolicy: OnRootMismatch
-# -- Security context of the containers
+# The containers get this security context.
 containerSecurityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   privileged: false
   capabilities: {drop: [ALL]}
 seccomp:
-  # -- `RuntimeDefault`, `Localhost` or `Unconfined`. Recent container runtimes deny io_uring in RuntimeDefault; members then use epoll
-  # ([docs/io-uring.md](../../docs/io-uring.md)). Namespaces with Pod Security `baseline` or `restricted` refuse Unconfined
+  # The profile is `RuntimeDefault`, `Localhost` or `Unconfined`. Recent container runtimes deny io_uring in RuntimeDefault, and members
+  # then use epoll (see docs/io-uring.md). The Pod Security levels `baseline` and `restricted` refuse Unconfined.
   profile: RuntimeDefault
-  # -- Profile for `Localhost`: a file below the kubelet's seccomp folder, on every node (`docker/seccomp/io-uring.json` is one)
+  # `Localhost` uses this file, which must be below the kubelet's seccomp folder on every node. `docker/seccomp/io-uring.json` is such a
+  # profile.
   localhostProfile: ""
 
 serviceAccount:
-  # -- Create a service account
+  # This creates a service account.
   create: true
-  # -- Name of the service account. Empty: the release's full name, or `default` if none is created
+  # If the name is empty, it is the release's full name, or `default` if no account is created.
   name: ""
-  # -- Annotations of the service account
+  # The service account gets these annotations.
   annotations: {}
 rbac:
-  # -- Create the Role and RoleBinding that `discovery.mode: kubernetes` needs, and those of the Job that restores, which gets and creates ConfigMaps
+  # This creates the Roles and RoleBindings for `discovery.mode: kubernetes` and for the restore Job, which gets and creates ConfigMaps. The
+  # Job that generates Secrets always gets its own Role and service account.
   create: true
 
 networkPolicy:
-  # -- Create a NetworkPolicy: only members reach port 8090, and members reach only each other, DNS and the API server
+  # This creates a NetworkPolicy. Only members reach port 8090, and members reach only each other, DNS and the API server.
   enabled: true
-  # -- Who may use the client port 2379, as `from` of a NetworkPolicy. Empty: everybody
+  # These peers may use the client port 2379. Write them like `from` in a NetworkPolicy. An empty list admits everybody.
   clients: []
-  # -- Who may scrape metrics, if `networkPolicy.clients` or `metrics.port` is set
+  # These peers may scrape metrics if `networkPolicy.clients` or `metrics.port` is set.
   monitoring: []
-  # -- Ports of the DNS servers' pods; `[5353]` on OpenShift
+  # The DNS servers' pods listen on these ports. Use `[5353]` on OpenShift.
   dnsPorts: [53]
-  # -- Ports of the API server, for `discovery.mode: kubernetes`
+  # With `discovery.mode: kubernetes`, members may reach the API server at these ports.
   apiServerPorts: [443, 6443]
-  # -- Further ingress rules
+  # The policy gets these further ingress rules.
   extraIngress: []
-  # -- Further egress rules
+  # The policy gets these further egress rules.
   extraEgress: []
 
 metrics:
-  # -- A port with only metrics and probes, for example 2381. Probes and monitors then use it, and `networkPolicy.monitoring` reaches no other port
+  # This optional port, such as 2381, serves only metrics and probes. Probes and monitors then use it, and `networkPolicy.monitoring`
+  # reaches no other port.
   port:
   serviceMonitor:
-    # -- Create a ServiceMonitor (needs the Prometheus operator)
+    # This creates a ServiceMonitor, which needs the Prometheus operator.
     enabled: false
-    # -- Scrape interval
+    # Prometheus scrapes at this interval.
     interval: 30s
-    # -- Scrape time-out; empty: the operator's default
+    # If this is empty, the operator's default timeout applies.
     scrapeTimeout: ""
-    # -- Labels by which your Prometheus selects monitors
+    # Give the labels by which your Prometheus selects monitors.
     labels: {}
     relabelings: []
     metricRelabelings: []
   podMonitor:
-    # -- Create a PodMonitor, instead of the ServiceMonitor
+    # This creates a PodMonitor, as an alternative to the ServiceMonitor.
     enabled: false
-    # -- Scrape interval
+    # Prometheus scrapes at this interval.
     interval: 30s
-    # -- Scrape time-out; empty: the operator's default
+    # If this is empty, the operator's default timeout applies.
     scrapeTimeout: ""
-    # -- Labels by which your Prometheus selects monitors
+    # Give the labels by which your Prometheus selects monitors.
     labels: {}
     relabelings: []
     metricRelabelings: []
   prometheusRule:
-    # -- Create alerts (needs the Prometheus operator)
+    # This creates the alerts, which need the Prometheus operator.
     enabled: false
-    # -- Labels by which your Prometheus selects rules
+    # Give the labels by which your Prometheus selects rules.
     labels: {}
-    # -- Labels of every alert
+    # Every alert gets these labels.
     alertLabels: {}
-    # -- Names of alerts to leave out
+    # The alerts with these names are left out.
     disabled: []
-    # -- URL of the folder with the runbooks, for the annotation `runbook_url`
+    # Give the URL of the runbooks' folder to add the annotation `runbook_url` to each alert.
     runbookUrl: ""
-    # -- Further rules
+    # These rules are added.
     extraRules: []
   dashboard:
-    # -- Create a ConfigMap with the Grafana dashboard, for Grafana's sidecar
+    # This creates a ConfigMap with the dashboard, for Grafana's sidecar.
     enabled: false
-    # -- Labels by which the sidecar finds it
+    # The sidecar finds the ConfigMap by these labels.
     labels: {grafana_dashboard: "1"}
-    # -- Annotations of the ConfigMap, for example a folder
+    # The ConfigMap gets these annotations, for example to choose a Grafana folder.
     annotations: {}
 
-# -- Annotations of the pods
+# The members' pods get these annotations.
 podAnnotations: {}
-# -- Labels of the pods
+# The members' pods get these labels.
 podLabels: {}
-# -- Further arguments of `whitewater serve`
+# These arguments are added to `whitewater serve`.
 extraArgs: []
-# -- Further environment variables
+# The members get these further environment variables.
 extraEnv: []
-# -- Further sources of environment variables (`envFrom`)
+# The members get these further sources of environment variables (`envFrom`).
 extraEnvFrom: []
-# -- Further volumes of the pods
+# The members' pods get these further volumes.
 extraVolumes: []
-# -- Further volume mounts of the member's container
+# The member's container gets these further mounts.
 extraVolumeMounts: []
-# -- Further containers of the pods
+# The members' pods get these further containers.
 extraContainers: []
-# -- Further init containers
+# The members' pods get these further init containers.
 extraInitContainers: []
-# -- Further objects, as maps or as text; both may contain templates
+# The chart also installs these objects. Each is a map or a string, and may contain templates.
 extraObjects: []
 
-# -- Changes to the chart's objects, for what has no value of its own. Maps are merged; lists and plain values are replaced
+# Patches change what has no value of its own. Each key patches the object that it names. Maps are merged, while lists and scalars are
+# replaced. For example, `statefulSet: {spec: {ordinals: {start: 1}}}` numbers the pods from 1.
 patches:
-  # -- For the StatefulSet
   statefulSet: {}
-  # -- For the client service
+  # This patches the client Service.
   service: {}
-  # -- For the headless service
   headlessService: {}
-  # -- For the service of the leader
   leaderService: {}
-  # -- For the service of each member
+  # This patches the Service of each member.
   podServices: {}
-  # -- For the PodDisruptionBudget
   podDisruptionBudget: {}
-  # -- For the NetworkPolicy
   networkPolicy: {}
-  # -- For the ServiceMonitor
   serviceMonitor: {}
-  # -- For the PodMonitor
   podMonitor: {}
-  # -- For the PrometheusRule
   prometheusRule: {}
-  # -- For the ConfigMap with the Grafana dashboard
+  # This patches the ConfigMap with the Grafana dashboard.
   dashboard: {}
-  # -- For the ConfigMap with the server's options
+  # This patches the ConfigMap with the server's options.
   configMap: {}
-  # -- For the service account
   serviceAccount: {}
-  # -- For the Role
   role: {}
-  # -- For the RoleBinding
   roleBinding: {}
-  # -- For the Job that removes members
   scaleInJob: {}
-  # -- For the Deployment of the backup
   backupDeployment: {}
-  # -- For the backup's volume claim
   backupClaim: {}
-  # -- For the Job that restores
   restoreJob: {}
-  # -- For the `metadata` of that Job's service account, Role, RoleBinding and ConfigMap
+  # This patches the `metadata` of the restore Job's service account, Role, RoleBinding and ConfigMap.
   restoreMetadata: {}
-  # -- For the Job that generates secrets where the chart is rendered without a cluster
+  # This patches the Job that generates Secrets when the chart is rendered without a cluster.
   secretsJob: {}
-  # -- For cert-manager's Certificates of members and clients
+  # This patches cert-manager's Certificates for members and clients.
   certificates: {}
-  # -- For the pods of `helm test`
+  # This patches the pods of `helm test`.
   testPods: {}
 
 diagnosticMode:
-  # -- Start the containers with `sleep` instead of the server, to inspect the data directories. Needs the image with busybox
+  # The containers run `sleep` instead of the server, so that you can inspect the data directories. This needs the image with busybox.
   enabled: false
 
 tests:
-  # -- Resources of the pods of `helm test`
+  # The pods of `helm test` get these resources.
   resources:
     requests: {cpu: 10m, memory: 32Mi}

@@ -1,7 +1,6 @@
 """What the chart names has to exist: options, paths and verbs in the sources of the server, metrics in what it registers, values in templates."""
 import json
 import re
-import subprocess
 import unittest
 
 import helm
@@ -245,9 +244,3 @@ class Sources(unittest.TestCase):
         self.assertEqual(image, yaml.safe_load(chart["annotations"]["artifacthub.io/images"])[0]["image"])
         self.assertIn(f"image_name={image} ", (helm.ROOT / "tools/dev/image.sh").read_text())
         self.assertIn(f'whitewater:{chart["appVersion"]}', helm.template("--set-string", "image.tag="))
-
-    def test_readme_is_made_from_the_values(self):
-        before = (helm.CHART / "README.md").read_text()
-        made = subprocess.run([str(helm.HELM.parent / "helm-docs"), "--chart-search-root", str(helm.CHART), "--dry-run"],
-                              capture_output=True, text=True, timeout=helm.SECONDS_MAX, check=True).stdout
-        self.assertTrue(made.strip() == before.strip(), "it is not what the values say; write it anew: tools/helm/readme")

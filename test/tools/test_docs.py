@@ -35,7 +35,7 @@ def sources():
 def commentary(path):
     """A page's text, or the comments and docstrings of a source file."""
     text = path.read_text(errors="replace")
-    if path.suffix in (".md", ".gotmpl"):
+    if path.suffix == ".md":
         return text
     if path.suffix in (".cpp", ".hpp", ".go", ".js", ".proto"):
         return "\n".join(re.findall(rf"""{STRING}|'\\?.'|(//[^\n]*)""", text))
