@@ -1,4 +1,5 @@
 """The version stands in CMakeLists.txt, and its copies agree. The commit that a build records is the one of its sources."""
+import datetime
 import os
 import pathlib
 import re
@@ -23,7 +24,14 @@ class Copies(unittest.TestCase):
         self.assertEqual(self.version, first(r'^appVersion: "(.*)"', "helm/whitewater/Chart.yaml"))
 
     def test_the_changelog_begins_with_the_version(self):
-        self.assertEqual(self.version, first(r"^## (.*)", "CHANGELOG.md"))
+        self.assertEqual(self.version, first(r"^## (\S+)", "CHANGELOG.md"))
+
+    def test_each_version_in_the_changelog_has_a_date(self):
+        dates = []
+        for heading in re.findall(r"^## (.*)", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE):
+            self.assertRegex(heading, r"^\d+\.\d+\.\d+ \(\d{4}-\d\d-\d\d\)$")
+            dates.append(datetime.date.fromisoformat(heading.partition(" ")[2].strip("()")))
+        self.assertEqual(sorted(dates, reverse=True), dates, "the newest version comes first")
 
     def test_the_moving_tag_of_the_image_is_the_major_version(self):
         self.assertEqual(self.version.partition(".")[0], first(r"^image_name=whitewater:(\S+)", "tools/dev/image.sh"))
