@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 include(cmake/choose_compiler.cmake)
-project(whitewater VERSION 1.15.0 LANGUAGES C CXX)
+project(whitewater VERSION 1.15.1 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(compiler)      # the compilers that work, and why the others are refused

@@ -2,8 +2,8 @@ apiVersion: v2
 name: whitewater
 description: A replicated, linearizable key-value store that forms its own cluster
 type: application
-version: 1.15.0
-appVersion: "1.15.0"
+version: 1.15.1
+appVersion: "1.15.1"
 kubeVersion: ">=1.20.0-0"
 keywords: [key-value store, raft, consensus, etcd, database]
 # src/ui/icon.svg

@@ -132,4 +132,4 @@ SCRUB_ROWS = [Row("scrub and comparison: puts a second, 64 x 1", SCRUBBED, besid
 REPAIR_ROWS = [Row("repair of 2 GB: 1,000 puts a second, p99, ms", TWO_GB, beside_repair, "p99_ms", 2, peer=CALM),
                Row("repair of 2 GB: until the store is intact, s", TWO_GB, beside_repair, "seconds", 60, peer=CALM, is_absolute=True)]
 TOPIC = Topic("Damage", [*SCRUB_ROWS, *REPAIR_ROWS],
-              """Scrub and comparison read without a rest, at their default rate. The repair begins when a read meets a flipped bit on a follower.""")
+              """Scrub and comparison read continuously, at their default rate. The repair begins when a read meets a flipped bit on a follower.""")
