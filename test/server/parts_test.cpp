@@ -117,7 +117,7 @@ net::Awaitable<void> check_peering(net::Executor executor) {
                    .on_revision = [&](kv::Revision revision) { told = revision; },
                    .on_store_gone = [] {},
                    .on_removed = [](const std::string& how) { FAIL(how); }});
-  CHECK(peering.gate->state() == "off");
+  CHECK(peering.gate->state() == status::PeerTls::off);
   CHECK_FALSE(peering.peer_calls.identity().takes_part);
   std::string answers = co_await answers_to(&peering, "before there is a cluster", {});
   lone.context.tasks.spawn(join_the_others(&peering));
