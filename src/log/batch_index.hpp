@@ -1,5 +1,6 @@
-// BatchIndex: which batch holds an entry. TermRuns: the term of every entry, as runs. Both follow truncation, reset and
-// release. Plain in-memory structures of the planner and of recovery; nothing here is stored.
+// BatchIndex maps a log entry to the batch on disk that holds it. TermRuns stores the term of every entry, as runs of
+// entries with the same term. Both are updated when the log is truncated, reset or released. The planner and recovery
+// keep them in memory only.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +13,12 @@ namespace whitewater::log {
 
 class BatchIndex {
  public:
-  // `ref.first` must follow the last entry: call truncate_from() first where it does not.
+  // Appends a batch to the index. `ref.first` must be greater than the last indexed entry; if it is not, call
+  // truncate_from() first.
   void add(const BatchRef& ref);
   void truncate_from(Index from);
   void clear() { refs_.clear(); }
-  // Forgets batches of segments before `first_live`.
+  // Forgets the batches of all segments whose sequence number is below `first_live`.
   void drop_segments_before(std::uint64_t first_live);
   [[nodiscard]] const BatchRef* locate(Index index) const;
   [[nodiscard]] bool empty() const { return refs_.empty(); }
@@ -24,20 +26,22 @@ class BatchIndex {
   [[nodiscard]] const std::deque<BatchRef>& refs() const { return refs_; }
 
  private:
-  std::deque<BatchRef> refs_;  // ordered by `first`, without overlap
+  std::deque<BatchRef> refs_;  // The batches, ordered by `first`. Their entry ranges do not overlap.
 };
 
-// Knows the terms of (boundary, last]; and of the boundary itself where its term was given.
+// Stores the terms of the log entries in (boundary(), last()]. It also stores the term of the entry at boundary(), if
+// the caller provided it.
 class TermRuns {
  public:
-  // Starts anew: the next entry is boundary + 1.
+  // Forgets all entries. The next appended entry must have the index `boundary` + 1.
   void reset(Index boundary, Term boundary_term);
   void append(Index index, Term term);
-  // `prev_term` is the term of from - 1, for the case that this is before the boundary.
+  // Forgets the entries from `from` on. `prev_term` is the term of entry `from` - 1, which is needed if that entry is
+  // at or before the boundary.
   void truncate_from(Index from, Term prev_term);
-  // Forgets entries before `first`; first - 1 becomes the boundary.
+  // Forgets the entries before `first`, so that `first` - 1 becomes the boundary.
   void drop_before(Index first);
-  // Zero when not known.
+  // Returns the term of the entry at `index`, or zero if it is not known.
   [[nodiscard]] Term term_at(Index index) const;
   [[nodiscard]] Index boundary() const { return boundary_; }
   [[nodiscard]] Index last() const { return last_; }

@@ -1,5 +1,6 @@
-// BufferPool: block-aligned memory for writes. A few equal buffers that are used again, and single allocations for what
-// is larger or when all are taken. Owned beside the planner, same thread. It holds no file.
+// BufferPool provides block-aligned memory for log writes. It reuses a few buffers of equal size, and allocates
+// separately if a request is larger or all buffers are in use. It has the same owner and thread as the LogPlanner, and
+// holds no file.
 #pragma once
 
 #include <cstddef>
@@ -17,14 +18,14 @@ struct FreeDeleter {
 };
 using AlignedBytes = std::unique_ptr<char[], FreeDeleter>;
 
-// `size_bytes` is rounded up to whole blocks. Throws std::bad_alloc.
+// Allocates block-aligned memory, with `size_bytes` rounded up to a multiple of the block size. Throws std::bad_alloc.
 [[nodiscard]] AlignedBytes allocate_aligned(std::size_t size_bytes);
 
 struct Buffer {
   char* data = nullptr;
   std::size_t size_bytes = 0;
-  int slot = -1;       // in the pool; -1: an allocation of its own
-  AlignedBytes owned;  // the memory, when it is not the pool's
+  int slot = -1;       // The buffer's position in the pool, or -1 if it was allocated separately.
+  AlignedBytes owned;  // Owns the memory if the buffer was allocated outside the pool.
 };
 
 class BufferPool {

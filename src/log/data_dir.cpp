@@ -69,8 +69,8 @@ int make_directories(const std::string& path) {
 
 }  // namespace
 
-// A file keeps the flags that it was made with, and new files inherit those of their folder. So both the folder and the
-// first segment, if there is one, must be exempt.
+// A file keeps the no-copy-on-write flag that it was created with, and new files inherit the flag from their directory.
+// So both the directory and the first segment, if it exists, must have the flag.
 bool needs_space_to_overwrite(const std::string& log_dir) {
   if (!filesystem_of(log_dir).is_copy_on_write) return false;
   const auto is_exempt = [](const std::string& path) {
@@ -160,7 +160,8 @@ void DataDir::take_lock() {
   lock_ = UniqueFd(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!lock_.is_open()) {
     const int error = errno;
-    // A run as root leaves files of its own in a directory that this user may write.
+    // If the lock file exists, blame that file rather than the directory: an earlier run as root may have left
+    // root-owned files in a directory that this user can write to.
     if (::access(path.c_str(), F_OK) == 0) refuse("cannot open", path, error);
     refuse("cannot write to the data directory", path_, error);
   }
@@ -178,7 +179,7 @@ void DataDir::release_space() {
                       " more starts can. Free space on the volume");
 }
 
-// Finds out by trying: file systems that accept the flag may still refuse the write.
+// Detects O_DIRECT support with a test write, because some file systems accept the flag and then reject the write.
 void DataDir::probe_direct_io() {
   struct stat status{};
   const std::string place = ::stat(log_dir().c_str(), &status) == 0 ? log_dir() : path_;
@@ -193,8 +194,8 @@ void DataDir::probe_direct_io() {
   ::unlink(path.c_str());
   const bool is_for_lack_of_it = file.is_open() ? error != ENOSPC && error != EDQUOT : error == EINVAL;
   if (!has_direct_io_ && !is_for_lack_of_it) refuse("cannot write to", place, error);
-  // btrfs accepts O_DIRECT, yet where it keeps checksums it writes through the page cache. When such a write-back
-  // fails, some of the writes in flight do not learn of it.
+  // Do not rely on O_DIRECT on btrfs with data checksums. It accepts the flag but writes through the page cache, and if
+  // the write-back fails, some of the writes in flight do not get the error.
   const bool has_checksums = filesystem_of(place).name == "btrfs" && needs_space_to_overwrite(place);
   has_direct_io_ = has_direct_io_ && !has_checksums;
   if (has_direct_io_) return;
@@ -226,7 +227,7 @@ void DataDir::load_or_create(const DataDirOptions& options) {
   meta_file_ = UniqueFd(::open(path.c_str(), O_RDWR | O_CLOEXEC));
   if (!meta_file_.is_open() && errno == ENOENT) return create_record(options);
   if (!meta_file_.is_open()) refuse("cannot open the identity record", path, errno);
-  // Syncs the writes of an earlier run before anything is decided on them.
+  // Sync whatever an earlier run wrote to the record, so that no decision is based on data that is not durable.
   if (::fsync(meta_file_.get()) != 0)
     throw FatalError(ExitCode::disk, "cannot sync " + path + ": " + std::strerror(errno));
   std::string file(meta_file_bytes, '\0');
@@ -284,8 +285,8 @@ void DataDir::recreate() {
   identity_damage_.clear();
 }
 
-// After a stop before the record is there, the directory has neither a record nor a log. The next start makes a new record
-// with another node id; no other member has heard of the first one.
+// A crash before the record is written is harmless, because the directory then has neither a record nor a log. The next
+// start creates a record with a different node id, and no other member has seen the first id.
 void DataDir::create_record(const DataDirOptions& options) {
   if (holds_segments(log_dir()) || options.holds_store) {
     const std::string held =
@@ -304,7 +305,10 @@ void DataDir::create_record(const DataDirOptions& options) {
   write_new_record();
 }
 
-// Three steps: 1. the whole record under another name, synced; 2. its rename; 3. the directory, synced.
+// Creates the identity file atomically:
+// 1. Write the complete file under a temporary name, and sync it.
+// 2. Rename it.
+// 3. Sync the directory.
 void DataDir::write_new_record() {
   const std::string path = path_ + meta_name;
   const std::string unfinished = path + ".new";
@@ -317,7 +321,8 @@ void DataDir::write_new_record() {
   if (::fsync(meta_file_.get()) != 0) refuse("cannot sync", unfinished, errno);
   if (::rename(unfinished.c_str(), path.c_str()) != 0) refuse("cannot rename", unfinished, errno);
   if (::fsync(directory_.get()) != 0) refuse("cannot sync", path_, errno);
-  (void)base::sync_directory(path_ + "/..");  // may be a mount point's parent that is not ours
+  // Ignore errors, because the parent of a mount point may not be accessible to this process.
+  (void)base::sync_directory(path_ + "/..");
 }
 
 void DataDir::store(MetaRecord record) {
@@ -342,8 +347,10 @@ void DataDir::become(base::NodeId node, base::ClusterId cluster) {
   write_record(std::move(record));
 }
 
-// Each step leaves a directory that opens: 1. the record says that no log need exist; 2. the segments, which carry the
-// old id, go from the last to the first; 3. the record gets the new id.
+// The directory can be opened after a crash at any of these steps:
+// 1. Mark the record as fresh, so that a missing log is not an error.
+// 2. Delete the segments, which carry the old node id, from the last to the first.
+// 3. Write the new node id to the record.
 void DataDir::begin_anew_as(base::NodeId node) {
   WW_ASSERT(!node.is_zero());
   MetaRecord record = meta_;
@@ -365,7 +372,7 @@ void DataDir::write_record(MetaRecord record) {
   WW_ASSERT_MSG(identity_damage_.empty(), "an identity that is only assumed stays off the disk");
   record.generation = meta_.generation + 1;
   const std::string copy = encode(record);
-  // The second copy is touched only when the first is safe.
+  // The second copy is written only after the first copy is durable.
   for (const std::size_t at : {std::size_t{0}, meta_copy_bytes}) {
     const auto written = ::pwrite(meta_file_.get(), copy.data(), copy.size(), static_cast<off_t>(at));
     const bool is_whole = written == static_cast<ssize_t>(copy.size());

@@ -1,7 +1,10 @@
-// DataDir: the member's data directory and its identity record. Opening it answers whether this process may use it: the
-// lock, permissions, the kind of file system, O_DIRECT, whose directory it is. `log` in it may be the mount point of a
-// second volume, and is then examined too. Owned by the server for its whole life, used from the loop's thread; writing
-// the record blocks for a sync. It does not touch the log's segments (raft_log.hpp).
+// DataDir is the member's data directory together with its identity record. Opening it checks that this process may use
+// the directory: it takes the lock, and checks the permissions, the type of file system, O_DIRECT support and which
+// member owns the directory. The subdirectory `log` may be the mount point of a second volume, which is then checked
+// too.
+//
+// The server owns the DataDir for its entire lifetime and uses it on the replica's thread. Writing the record blocks
+// until it is synced. DataDir does not read or write the log's segments (see raft_log.hpp).
 #pragma once
 
 #include <cstdint>
@@ -17,57 +20,74 @@ namespace whitewater::log {
 
 struct DataDirOptions {
   std::string path;
-  std::string pod_name;                  // written into a new record; a directory of another name is refused
-  bool allow_unsafe_filesystem = false;  // network file systems, and programs that may not keep synced data
-  bool allow_other_name = false;         // take over a directory whose record has another pod name
-  bool may_lack_identity = false;        // a lost record is no error: see identity_damage()
-  bool holds_store = false;              // of a member, so that a missing record is lost even without a log
+  // This member's name, which is stored in a new identity record. A directory whose record has a different name is
+  // refused.
+  std::string pod_name;
+  // Whether to accept network file systems, and file systems served by a program that may lose synced data.
+  bool allow_unsafe_filesystem = false;
+  bool allow_other_name = false;  // Whether to take over a directory whose identity record has a different pod name.
+  // If true, open() does not throw for a missing or damaged identity record, and identity_damage() reports it.
+  bool may_lack_identity = false;
+  // Whether the directory holds a member's key-value store. If so, a missing identity record counts as lost even if
+  // there is no log.
+  bool holds_store = false;
 };
 
-// Whether overwriting the log's files needs new space: a copy-on-write file system, unless they are exempt from it (on
-// btrfs `chattr +C`, which only a snapshot overrules). Throws FatalError(data_directory) where there is no such folder.
+// Returns whether overwriting the log's files allocates new disk space. That is the case on a copy-on-write file
+// system, unless the files are exempt from copy-on-write (`chattr +C` on btrfs, which only a snapshot overrides).
+// Throws FatalError(data_directory) if `log_dir` does not exist.
 [[nodiscard]] bool needs_space_to_overwrite(const std::string& log_dir);
 
 class DataDir {
  public:
-  // Makes the directory and a record with a random node id where there is none, takes the lock, and writes the record
-  // with the incarnation of this start. Throws FatalError: data_directory, newer_format, corrupt, disk.
+  // Opens and locks the data directory, and writes the identity record with the incarnation (start counter) of this
+  // start. Creates the directory, and a record with a random node id, if they do not exist. Throws FatalError with the
+  // code data_directory, newer_format, corrupt or disk.
   [[nodiscard]] static DataDir open(const DataDirOptions& options);
 
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] std::string log_dir() const { return path_ + "/log"; }
   [[nodiscard]] const MetaRecord& meta() const { return meta_; }
-  // What has become of the record, if it is lost. Nothing is written then, and meta() is empty until assume_identity().
+  // Returns a description of the damage if the identity record is missing or unreadable, and otherwise an empty string.
+  // In the first case the record is not written, and meta() is empty until assume_identity() is called.
   [[nodiscard]] const std::string& identity_damage() const { return identity_damage_; }
   [[nodiscard]] bool is_new() const { return is_new_; }
-  // The file system of path(); that of log_dir() where only that one loses its data. filesystem_path() says which.
+  // Returns the file system of path(), or the file system of log_dir() if only the latter is volatile (such as tmpfs).
+  // filesystem_path() returns which of the two directories is meant.
   [[nodiscard]] const FilesystemKind& filesystem() const { return filesystem_; }
   [[nodiscard]] const std::string& filesystem_path() const { return filesystem_path_; }
-  [[nodiscard]] bool has_direct_io() const { return has_direct_io_; }  // for the log
-  // Why synced data may still be lost: another program or a server keeps it, not this machine's kernel. Empty: no such
-  // risk.
+  // Returns whether the log's files can be written with O_DIRECT.
+  [[nodiscard]] bool has_direct_io() const { return has_direct_io_; }
+  // Returns why synced data may still be lost: another program or a remote server stores it, rather than this machine's
+  // kernel. Returns an empty string if there is no such risk.
   [[nodiscard]] const std::string& sync_risk() const { return sync_risk_; }
-  // What may happen to the log on a copy-on-write file system, and what prevents it. Empty: no such risk.
+  // space_risk() describes how a copy-on-write file system can make log writes fail, and space_advice() how to prevent
+  // that. Both are empty if there is no such risk.
   [[nodiscard]] const std::string& space_risk() const { return space_risk_; }
   [[nodiscard]] const std::string& space_advice() const { return space_advice_; }
-  // For the operator, in the log and in every report.
+  // Returns warnings about this directory, which the operator sees in the log output and in every report.
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
 
-  // Durable when it returns: both copies are written and synced, one after the other. The generation is set here; node
-  // id and incarnation never change. Throws FatalError(disk), after which the process must end.
+  // Writes the identity record durably: its two copies are written and synced one after the other. The function sets
+  // the generation. The node id and the incarnation must be unchanged. Throws FatalError(disk), after which the process
+  // must exit.
   void store(MetaRecord record);
-  // Other members remember a later start than this disk does: the next start counts on from `incarnation`.
+  // Durably raises the stored incarnation (start counter), so that the next start counts on from `incarnation`. This is
+  // needed if other members remember a later start of this member than its disk does.
   void raise_incarnation(base::Incarnation incarnation);
-  // Turns the copy of a member's disk into another member, of another cluster. The log must have the new identity
-  // already.
+  // Stores a new node id and cluster id, which turns a copy of a member's disk into a different member of a different
+  // cluster. The log must already carry the new ids.
   void become(base::NodeId node, base::ClusterId cluster);
-  // Makes a fresh member with this id of one whose log holds no entry. The log must be closed.
+  // Turns a member whose log holds no entries into a fresh member with the id `node`, and deletes the log's files. The
+  // log must be closed.
   void begin_anew_as(base::NodeId node);
-  // In memory only: the member whose record is lost, as the other files show it.
+  // Replaces a lost identity record with the ids that were derived from the directory's other files. It changes only
+  // the memory, not the disk.
   void assume_identity(base::NodeId node, base::ClusterId cluster, base::Incarnation incarnation);
-  // What the file `identity` holds.
+  // Returns the bytes of the file `identity` for the current record.
   [[nodiscard]] std::string record_file() const;
-  // Makes the directory, the lock and the record anew, from memory. Durable when it returns.
+  // Recreates the directory, the lock file and the identity record from the state in memory. The result is durable on
+  // return.
   void recreate();
 
  private:

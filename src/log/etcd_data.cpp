@@ -12,7 +12,8 @@ namespace {
 
 using WriteTime = std::optional<std::filesystem::file_time_type>;
 
-// A folder that may not be read counts as data of an unknown age: etcd often runs as another user.
+// Returns the newest modification time of etcd's files, or nullopt if there are none. A directory that this user may
+// not read counts as holding data, because etcd often runs as a different user.
 WriteTime last_write_of_etcd(const std::string& data_dir) {
   WriteTime newest;
   for (const char* folder : {"/member/wal", "/member/snap"}) {
@@ -28,7 +29,8 @@ WriteTime last_write_of_etcd(const std::string& data_dir) {
   return newest;
 }
 
-// Each start writes the identity record. Nothing for a process that has never belonged to a cluster.
+// Returns the time of the member's last start, which is the modification time of the identity record because each start
+// writes it. Returns nullopt if the member has never belonged to a cluster.
 WriteTime last_start_of_member(const std::string& data_dir) {
   const std::string path = data_dir + "/identity";
   std::error_code error;
@@ -51,7 +53,8 @@ bool has_own_data(const std::string& data_dir) {
   return has_entry(data_dir, "identity") || has_entry(data_dir, "store.current");
 }
 
-// What was imported is stale by now, and an empty cluster would be worse.
+// Returns the error message for a directory that holds already imported etcd data but no Whitewater data. The member
+// must not start, because the etcd data is stale by now and an empty cluster would be worse.
 std::string refusal_of_stale_import(const std::string& data_dir, const std::string& folder) {
   return data_dir + "/" + folder +
          " holds the data of an etcd as it was at its import, and Whitewater's data with all later writes is missing "
@@ -73,7 +76,8 @@ bool awaits_import(const std::string& data_dir) {
 
 bool has_been_member(const std::string& data_dir) { return last_start_of_member(data_dir).has_value(); }
 
-// A member that joins gets its first snapshot only after it has noted its cluster.
+// A store without a cluster id can only come from a restore or an import: a joining member receives its first snapshot
+// only after it has recorded its cluster id.
 bool awaits_founding(const std::string& data_dir) {
   return has_entry(data_dir, "store.current") && !has_been_member(data_dir);
 }
@@ -93,7 +97,8 @@ std::string refusal_of_etcd_data(const std::string& data_dir) {
     }
   }
   if (!of_etcd) return {};
-  // Earlier versions left etcd's folder in its place: after an import, and where they began without one.
+  // etcd's directory may be a harmless leftover. Earlier versions left it in place after an import, and also when they
+  // started without importing it.
   const bool may_be_left_over = !has_entry(data_dir, without_etcd_name);
   if (may_be_left_over && (was_imported(data_dir) || last_start_of_member(data_dir) > of_etcd)) return {};
   if (!has_own_data(data_dir)) {

@@ -1,33 +1,40 @@
-// Recognizes the files of a real etcd in a data directory, so that no empty cluster takes that etcd's place, and no
-// restore of etcd's is passed over. Reads names and times only, and changes nothing. docs/moving.md has the states.
+// These functions detect the files of a real etcd in a data directory. That prevents an empty cluster from replacing
+// that etcd, and data that was restored with etcd's tools from being ignored. They look only at the names and times of
+// etcd's files, and change nothing. docs/moving.md lists the possible states.
 #pragma once
 
 #include <string>
 
 namespace whitewater::log {
 
-// etcd's folder. Where a member has run, a file has this name and keeps etcd out.
+// The name of etcd's data subdirectory. A Whitewater member creates a regular file of this name, so that etcd cannot
+// start in its data directory.
 inline constexpr const char* etcd_folder_name = "member";
-// etcd's folder after its import.
+// The name that etcd's `member` directory gets after it has been imported.
 inline constexpr const char* imported_folder_name = "member.imported";
-// Holds the fingerprint of etcd's files at the time of their import.
+// The name of the file that holds the fingerprint that etcd's files had when they were imported.
 inline constexpr const char* imported_name = "imported";
-// Exists once etcd was kept out: a folder of etcd that is found beside it came later, whatever its times say. Not empty
-// during the run that found the file `member` deleted.
+// The name of a marker file that is created once etcd has been locked out of the data directory. An etcd directory
+// found next to this marker was put there later, whatever its timestamps are. The marker is empty, except during the
+// run that found the file `member` deleted.
 inline constexpr const char* without_etcd_name = "without_etcd";
 
 [[nodiscard]] bool holds_etcd_data(const std::string& data_dir);
 [[nodiscard]] bool was_imported(const std::string& data_dir);
-// It holds etcd's data and none of a member, or what an interrupted import has left.
+// Returns whether the directory holds etcd data that has to be imported. That is the case if it has no Whitewater data,
+// or only the remains of an interrupted import.
 [[nodiscard]] bool awaits_import(const std::string& data_dir);
-// The directory's member belongs to a cluster, or did.
+// Returns whether the member that owns the directory belongs to a cluster or has ever belonged to one.
 [[nodiscard]] bool has_been_member(const std::string& data_dir);
-// A restore or an import has made its store, which has not founded its cluster yet.
+// Returns whether a restore or an import has created a store in the directory, and the member has not bootstrapped its
+// cluster yet.
 [[nodiscard]] bool awaits_founding(const std::string& data_dir);
-// Somebody has deleted `member`, which wipes an etcd. True until the second start after that, because a member may need
-// the first to learn that it was removed.
+// Returns whether somebody has deleted `member` from the data directory, which is the usual way to wipe an etcd member.
+// It stays true until the second start after the deletion, because the member may need the first start to learn that it
+// was removed.
 [[nodiscard]] bool was_wiped_like_etcd(const std::string& data_dir);
-// Why no member may start in this directory, with the way out; empty if one may.
+// Returns an error message, with advice, if etcd data in this directory prevents a member from starting. Otherwise
+// returns an empty string.
 [[nodiscard]] std::string refusal_of_etcd_data(const std::string& data_dir);
 
 }  // namespace whitewater::log

@@ -1,7 +1,7 @@
-// LogExecutor: does the planner's writes and the reads of old entries on the kernel, and reports completions through an
-// eventfd. One is owned by RaftLog and called from its thread; an implementation may have threads of its own. It
-// neither orders nor writes twice: a completion carries the error or the byte count, and judging it is RaftLog's
-// business.
+// LogExecutor submits the planner's writes, and reads of old entries, to the kernel, and signals completions through an
+// eventfd. RaftLog owns it and calls it from one thread, but an implementation may have threads of its own. An executor
+// does not order writes and never repeats one. Each completion carries an error or a byte count, which RaftLog
+// evaluates.
 #pragma once
 
 #include <unistd.h>
@@ -23,7 +23,7 @@ using base::UniqueFd;
 
 [[nodiscard]] std::string_view describe(Strategy strategy);
 
-// Whole blocks into `to`.
+// A request to read complete blocks of a segment file into the buffer `to`.
 struct ReadOp {
   std::uint64_t id = 0;
   Slot slot = 0;
@@ -35,29 +35,32 @@ struct ReadOp {
 struct Completion {
   std::uint64_t id = 0;
   bool is_read = false;
-  std::int64_t result = 0;  // bytes, or a negative errno
+  std::int64_t result = 0;  // The number of bytes transferred, or a negative errno.
 };
 
 class LogExecutor {
  public:
-  virtual ~LogExecutor() = default;  // waits for what is in flight
+  virtual ~LogExecutor() = default;  // Waits for the operations in flight.
   virtual void submit(const WriteOp& op) = 0;
   virtual void submit(const ReadOp& op) = 0;
-  // Moves completions to the end of `out`.
+  // Appends the available completions to `out`.
   virtual void reap(std::vector<Completion>& out) = 0;
-  // Hands over again what the kernel had no memory to take. `reap` does it too, but after a shortage there may be no
-  // completion to reap: call it now and then.
+  // Resubmits the operations that the kernel rejected for lack of memory. reap() does this too, but after such a
+  // rejection there may be no completion that triggers reap(), so call this function periodically.
   virtual void submit_again() {}
-  // For the next slot, or in the place of a file to which no write is in flight.
+  // Sets the file descriptor of a segment file. `slot` is either the next new slot, or an existing slot to which no
+  // write is in flight.
   virtual void set_file(Slot slot, int fd) = 0;
   [[nodiscard]] virtual std::size_t in_flight() const = 0;
   [[nodiscard]] virtual Strategy strategy() const = 0;
 };
 
-// `files[slot]` stay open until they are replaced and no read uses them; -1: lost. `completion_fd` is an eventfd that it signals.
+// The parameters of a LogExecutor. `files[slot]` is the descriptor of a segment file, or -1 if the file is lost. It
+// must stay open until it has been replaced and no read uses it. `completion_fd` is an eventfd on which the executor
+// signals completions.
 struct ExecutorSetup {
   std::vector<int> files;
-  std::uint32_t files_max = 0;  // how many there can ever be
+  std::uint32_t files_max = 0;  // The upper bound on the number of segment files.
   int completion_fd = -1;
   std::uint32_t writes_in_flight_max = 4;
 };

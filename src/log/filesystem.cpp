@@ -28,15 +28,16 @@ constexpr std::uint64_t bcachefs_magic = 0xca451a4e;
 constexpr std::uint64_t fuse_magic = 0x65735546;  // linux/magic.h defines it only since Linux 5.17
 constexpr std::uint64_t gfs2_magic = 0x01161970;
 
-// Types of mountinfo whose magic number says too little. FUSE's are "fuse.NAME", or "fuseblk" on a block device.
+// Classifies a file system by its type in mountinfo, for cases in which the magic number is not specific enough. FUSE
+// types appear there as "fuse.NAME", or as "fuseblk" on a block device.
 struct TypeRow {
   std::string_view type;
   Keeper keeper;
   bool is_volatile = false;
 };
 constexpr TypeRow types[] = {
-    // Folders that a host hands into a virtual machine or its containers: Kata Containers, Docker Desktop, VirtualBox,
-    // VMware, Parallels.
+    // These types are directories that a host shares with a virtual machine or its containers (Kata Containers, Docker
+    // Desktop, VirtualBox, VMware, Parallels).
     {"virtiofs", Keeper::host},
     {"fakeowner", Keeper::host},
     {"grpcfuse", Keeper::host},
@@ -45,7 +46,7 @@ constexpr TypeRow types[] = {
     {"vmhgfs", Keeper::host},
     {"vmhgfs-fuse", Keeper::host},
     {"prl_fs", Keeper::host},
-    // Programs of this machine over its own folders and disks.
+    // These types are served by local programs on top of this machine's own directories and disks.
     {"bindfs", Keeper::host},
     {"mergerfs", Keeper::host},
     {"unionfs", Keeper::host},
@@ -53,8 +54,8 @@ constexpr TypeRow types[] = {
     {"encfs", Keeper::host},
     {"cryfs", Keeper::host},
     {"fuseblk", Keeper::host},
-    {"fuse-overlayfs", Keeper::kernel, true},  // a container of rootless Podman
-    // Servers elsewhere.
+    {"fuse-overlayfs", Keeper::kernel, true},  // Rootless Podman uses this type for a container's root file system.
+    // These types store their data on remote servers.
     {"sshfs", Keeper::network},
     {"glusterfs", Keeper::network},
     {"ceph", Keeper::network},
@@ -82,7 +83,7 @@ constexpr TypeRow types[] = {
 
 constexpr std::string_view fuse_prefix = "fuse.";
 
-// The kernel writes blanks, line ends and backslashes as "\040".
+// Decodes the octal escapes, such as "\040", that the kernel uses in mountinfo for whitespace and backslashes.
 std::string without_escapes(std::string_view field) {
   std::string text;
   while (!field.empty()) {
@@ -94,7 +95,8 @@ std::string without_escapes(std::string_view field) {
   return text;
 }
 
-// Judges by the mount's type: for FUSE, and for file systems whose magic number is not known here.
+// Classifies a file system by its type in mountinfo. This is used for FUSE, and for file systems with an unknown magic
+// number.
 FilesystemKind kind_by_type(const MountEntry& mount, FilesystemKind otherwise) {
   std::string_view type = mount.type;
   if (type.empty()) return otherwise;
@@ -106,7 +108,8 @@ FilesystemKind kind_by_type(const MountEntry& mount, FilesystemKind otherwise) {
     otherwise.keeper = row->keeper;
     otherwise.is_volatile = row->is_volatile;
   } else if (mount.type == "fuse" && mount.source.starts_with('/') && !mount.source.starts_with("/dev/")) {
-    // A FUSE program that gives no name of its own, such as bindfs, and that passes on this folder.
+    // This is a FUSE program that reports no subtype, such as bindfs, and that exposes the local directory
+    // `mount.source`.
     otherwise.keeper = Keeper::host;
     otherwise.name += " over " + mount.source;
   }
@@ -120,7 +123,7 @@ std::uint64_t magic_of(const std::string& path) {
                          "cannot examine " + path + ": " + std::strerror(errno) + ". Check the volume");
 }
 
-// 0 when the kernel does not tell.
+// Returns the id of the mount that contains `path`, or 0 if the kernel does not report it.
 std::uint64_t mount_id_of(const std::string& path) {
   const UniqueFd folder(::open(path.c_str(), O_PATH | O_CLOEXEC));
   std::ifstream info("/proc/self/fdinfo/" + std::to_string(folder.get()));
@@ -133,7 +136,8 @@ std::uint64_t mount_id_of(const std::string& path) {
 
 }  // namespace
 
-// "ID PARENT MAJOR:MINOR ROOT MOUNT-POINT OPTIONS [TAG]... - TYPE SOURCE SUPER-OPTIONS", one mount a line.
+// Each line of mountinfo describes one mount, in this format:
+// "ID PARENT MAJOR:MINOR ROOT MOUNT-POINT OPTIONS [TAG]... - TYPE SOURCE SUPER-OPTIONS"
 MountEntry find_mount(std::string_view mountinfo, std::uint64_t mount_id) {
   std::istringstream lines{std::string(mountinfo)};
   for (std::string line; std::getline(lines, line);) {
@@ -191,7 +195,8 @@ FilesystemKind filesystem_kind(std::uint64_t magic, const MountEntry& mount) {
     case ceph_magic:
       return {.name = "ceph", .keeper = Keeper::network};
     case V9FS_MAGIC:
-      return {.name = "9p", .keeper = Keeper::unknown};  // over a network, or from the host of a virtual machine
+      // 9p may be served over a network or by the host of a virtual machine.
+      return {.name = "9p", .keeper = Keeper::unknown};
     case fuse_magic:
       return kind_by_type(mount, {.name = "fuse", .keeper = Keeper::unknown});
     default:

@@ -1,6 +1,7 @@
-// What kind of file system a folder is on, as far as durability goes: told by the kernel's magic number, and by the
-// type in /proc/self/mountinfo for those that share one (all of FUSE, virtiofs among them). Used by DataDir at start;
-// any thread. Does not judge: data_dir.cpp does.
+// These functions classify the file system of a directory by how durable it is. They use the kernel's magic number, and
+// the type in /proc/self/mountinfo for file systems that share a magic number (all FUSE file systems, including
+// virtiofs). DataDir calls them at startup, and data_dir.cpp decides whether the result is acceptable. They may be
+// called from any thread.
 #pragma once
 
 #include <cstdint>
@@ -9,43 +10,48 @@
 
 namespace whitewater::log {
 
-// Who keeps the data after a sync has returned.
+// Identifies what is responsible for storing a file system's data after a sync has returned.
 enum class Keeper : std::uint8_t {
-  kernel,   // this machine's own
-  host,     // a program of this machine, or the host of this virtual machine, which shares one of its folders
-  network,  // a server elsewhere: no guarantee that a sync reached a disk, and locks that lie
-  unknown,  // some program, which may or may not keep synced data
+  kernel,   // This machine's own kernel stores the data.
+  host,     // A local program or the host of this virtual machine shares one of its directories and stores the data.
+  network,  // A remote server stores the data. A sync may not have reached a disk, and file locks are unreliable.
+  unknown,  // An unidentified program stores the data, and it may lose synced data.
 };
 
 struct FilesystemKind {
-  std::string name;  // "ext4", "nfs", "fuse.sshfs", ... or the magic number in hexadecimal
+  // The file system's name, such as "ext4", "nfs" or "fuse.sshfs", or its magic number in hexadecimal.
+  std::string name;
   Keeper keeper = Keeper::kernel;
-  bool is_volatile = false;  // gone with the container, the pod or the machine: overlay, emptyDir, tmpfs
-  // An overwritten block goes to a new place, so that even the log, which only overwrites, fails on a full volume.
+  // Whether the data disappears with the container, the pod or the machine, as on overlayfs, emptyDir and tmpfs.
+  bool is_volatile = false;
+  // Whether an overwritten block is written to a new location. If so, a full volume makes even log writes fail,
+  // although they only overwrite existing blocks.
   bool is_copy_on_write = false;
 };
 
-// A line of /proc/self/mountinfo (proc_pid_mountinfo(5)), its texts without their octal escapes.
+// One line of /proc/self/mountinfo (see proc_pid_mountinfo(5)), with the octal escapes in its strings decoded.
 struct MountEntry {
   std::uint64_t id = 0;
-  std::string root;    // the folder of the file system that is mounted
-  std::string type;    // "ext4", "fuse.sshfs", ...; empty: no such line
-  std::string source;  // "/dev/sda1", "user@host:/folder", ...
+  std::string root;    // The directory within the file system that is the root of this mount.
+  std::string type;    // The file system type, such as "ext4" or "fuse.sshfs". It is empty if the mount was not found.
+  std::string source;  // The mount source, such as "/dev/sda1" or "user@host:/folder".
 };
-// The mount with this id, even where several are mounted over one another.
+// Returns the mountinfo entry with this mount id. The id identifies the right entry even if several mounts are stacked
+// on the same path.
 [[nodiscard]] MountEntry find_mount(std::string_view mountinfo, std::uint64_t mount_id);
 
 [[nodiscard]] FilesystemKind filesystem_kind(std::uint64_t magic, const MountEntry& mount = {});
-// A pod's emptyDir: a folder on the node's own disk, told from a volume only by its path there.
+// Returns whether the mount is a Kubernetes emptyDir. An emptyDir is a directory on the node's own disk, and only its
+// path there distinguishes it from a persistent volume.
 [[nodiscard]] bool is_empty_dir(const MountEntry& mount);
 
-// Judged by the folder's magic number alone. Like mount_of(), throws FatalError(data_directory) where there is no such
-// folder.
+// Classifies the file system of `path` by its magic number alone. Like mount_of(), throws FatalError(data_directory) if
+// the path does not exist.
 [[nodiscard]] FilesystemKind filesystem_of(const std::string& path);
 
 struct Mount {
   FilesystemKind filesystem;
-  std::uint64_t id = 0;  // of the device, where the kernel does not tell that of the mount
+  std::uint64_t id = 0;  // The mount id, or the device id if the kernel does not report a mount id.
 };
 [[nodiscard]] Mount mount_of(const std::string& path);
 

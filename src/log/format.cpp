@@ -9,7 +9,7 @@
 namespace whitewater::log {
 namespace {
 
-// Both halves of the id take part in the seed of every batch checksum.
+// Folds the 64-bit log id into the 32-bit seed of the batch checksums, so that both halves of the id affect the seed.
 std::uint32_t seed_of(std::uint64_t log_id) { return static_cast<std::uint32_t>(log_id ^ (log_id >> 32)); }
 
 template <class T>
@@ -161,7 +161,7 @@ bool is_payload_intact(const BatchHeader& header, std::string_view batch) {
   return base::crc32c(batch.substr(sizeof header, header.payload_bytes)) == header.payload_crc;
 }
 
-// Runs CRC-32C backwards, from the checksum over the bytes to the seed.
+// Runs CRC-32C backwards over the header's bytes, starting from the stored checksum, to recover the seed.
 std::uint64_t log_id_that_fits(std::string_view block) {
   constexpr std::uint32_t polynomial = 0x82f63b78;
   BatchHeader header;

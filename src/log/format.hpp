@@ -1,6 +1,7 @@
-// The bytes of the Raft log, format 1: segment header block, batch header, records (docs/internals/log-format.md is the
-// long form). Everything is little-endian; the structs below are the bytes. Pure functions; lengths are bounded before
-// anything is read by them. Writing order and places are the planner's business, judging what is missing is recovery's.
+// This file defines the on-disk format of the Raft log, version 1: the segment header block, the batch header and the
+// records. docs/internals/log-format.md has the details. All integers are little-endian, and the structs below match
+// the bytes on disk exactly. The functions do no I/O, and check every length against a bound before they use it. The
+// planner decides what is written where and when, and recovery decides what missing data means.
 //
 //   segment := header block | batch | batch | ...        every part starts on a block
 //   batch   := BatchHeader | hard state | truncate | further records | zeros to the block
@@ -22,57 +23,68 @@ namespace whitewater::log {
 
 inline constexpr std::uint32_t block_bytes = 4096;
 inline constexpr std::uint16_t format_version = 1;
-inline constexpr std::uint32_t segment_bytes_min = 16U << 10;  // tests use small ones; RaftLog asks for more
+// The smallest segment size that the format allows. Only tests use such small segments; RaftLog requires larger ones.
+inline constexpr std::uint32_t segment_bytes_min = 16U << 10;
 inline constexpr std::uint32_t segment_bytes_max = 1U << 30;
-inline constexpr std::uint32_t segment_files_max = 4096;  // entries of io_uring's file table
-// Upper bound of sequences, incarnations, indexes and terms. No log reaches it, and larger values could wrap around.
+// The maximum number of segment files, which is also the size of io_uring's table of registered files.
+inline constexpr std::uint32_t segment_files_max = 4096;
+// The upper bound on sequence numbers, incarnations, indexes and terms. No real log reaches it, and larger values could
+// wrap around.
 inline constexpr std::uint64_t counter_max = 1ULL << 62;
 inline constexpr std::uint64_t segment_magic = 0x31474553474c5757;  // "WWLGSEG1"
 inline constexpr std::uint32_t batch_magic = 0x31425757;            // "WWB1"
 
-// One header block per use of a segment. `crc` covers the bytes before it.
+// The header in the first block of a segment file. It is rewritten each time the file is reused for a new segment.
+// `crc` covers the bytes before it.
 struct SegmentHeader {
   std::uint64_t magic = segment_magic;
   std::uint16_t version = format_version;
   std::uint16_t header_bytes = 0;
-  std::uint32_t slot = 0;  // the file it belongs in
+  std::uint32_t slot = 0;  // The number of the segment file that this header was written for.
   std::uint64_t cluster_id = 0;
   std::uint64_t node_id = 0;
   std::uint64_t log_id = 0;
-  std::uint64_t sequence = 0;       // of this use; unique in the log
-  std::uint64_t prev_sequence = 0;  // the segment written before it; zero: none
-  std::uint64_t first_live = 0;     // the oldest segment still needed
+  // The segment's sequence number. Each reuse of a file gets a new one, unique within the log.
+  std::uint64_t sequence = 0;
+  std::uint64_t prev_sequence = 0;  // The sequence number of the previous segment, or zero if there is none.
+  std::uint64_t first_live = 0;     // The sequence number of the oldest segment that is still needed.
   std::uint64_t incarnation = 0;
-  std::uint64_t base_index = 0;      // index of the first entry to come
-  std::uint64_t base_prev_term = 0;  // term of base_index - 1; zero: none or not known
+  std::uint64_t base_index = 0;  // The index of the next log entry at the time when this segment was started.
+  // The term of entry base_index - 1, or zero if there is no such entry or its term is unknown.
+  std::uint64_t base_prev_term = 0;
   std::uint64_t first_batch_sequence = 0;
-  std::uint64_t durable_upto = 0;  // highest batch sequence known durable when this was written
-  std::uint64_t term = 0;          // hard state as of here, so that older segments can go
+  // The highest batch sequence number that was known to be durable when this header was written.
+  std::uint64_t durable_upto = 0;
+  // `term` and `vote` are the Raft hard state at the start of this segment. They are repeated here so that older
+  // segments can be released.
+  std::uint64_t term = 0;
   std::uint64_t vote = 0;
   std::uint32_t segment_bytes = 0;
-  std::uint32_t prev_crc = 0;    // header checksum of the batch before the first one
-  std::uint32_t slot_count = 0;  // segment files that existed then; zero in headers of earlier versions
+  std::uint32_t prev_crc = 0;  // The header checksum of the last batch before this segment.
+  // The number of segment files that existed when this header was written. Earlier versions wrote zero.
+  std::uint32_t slot_count = 0;
   std::uint32_t crc = 0;
 };
 static_assert(sizeof(SegmentHeader) == 136 && std::is_trivially_copyable_v<SegmentHeader>);
 
-// `crc` covers the bytes before it, seeded by the log's id; it is the batch's identity in the chain.
+// The header of a batch, which is the unit in which the log is written. `crc` covers the bytes before it and is seeded
+// with the log id. The next batch repeats it as `prev_crc`, which links the batches into a chain.
 struct BatchHeader {
   std::uint32_t magic = batch_magic;
   std::uint16_t version = format_version;
   std::uint16_t header_bytes = 0;
-  std::uint32_t length_bytes = 0;   // header, records and padding
-  std::uint32_t payload_bytes = 0;  // records
+  std::uint32_t length_bytes = 0;   // The total size of the batch: header, records and padding.
+  std::uint32_t payload_bytes = 0;  // The size of the records alone.
   std::uint64_t segment_sequence = 0;
-  std::uint32_t offset_bytes = 0;  // of this batch in its segment
+  std::uint32_t offset_bytes = 0;  // The offset of this batch in its segment.
   std::uint32_t record_count = 0;
-  std::uint64_t sequence = 0;      // grows by one over the whole log
-  std::uint64_t durable_upto = 0;  // highest sequence with everything before it durable, at submit time
-  std::uint64_t first_live = 0;    // the oldest segment still needed
+  std::uint64_t sequence = 0;      // The batch's sequence number, which increases by one per batch across all segments.
+  std::uint64_t durable_upto = 0;  // All batches up to this sequence number were durable when this batch was submitted.
+  std::uint64_t first_live = 0;    // The sequence number of the oldest segment that is still needed.
   std::uint64_t incarnation = 0;
-  std::uint64_t first_index = 0;  // of its entries; zero: none
+  std::uint64_t first_index = 0;  // The index of the batch's first entry, or zero if it has no entries.
   std::uint32_t entry_count = 0;
-  std::uint32_t prev_crc = 0;  // the chain
+  std::uint32_t prev_crc = 0;  // The `crc` of the previous batch's header.
   std::uint64_t last_term = 0;
   std::uint32_t payload_crc = 0;
   std::uint32_t crc = 0;
@@ -83,29 +95,32 @@ enum class RecordKind : std::uint8_t { entry = 1, hard_state = 2, truncate = 3, 
 
 struct RecordHead {
   std::uint8_t kind = 0;
-  std::uint8_t entry_type = 0;  // core::EntryType, entries only
+  std::uint8_t entry_type = 0;  // A core::EntryType. Only entry records use it.
   std::uint16_t reserved = 0;
-  std::uint32_t payload_bytes = 0;  // entries only
+  std::uint32_t payload_bytes = 0;  // The size of the entry's payload. It is zero in other records.
 };
 static_assert(sizeof(RecordHead) == 8);
 
-// Entries from `from` on are superseded by what follows.
+// A record that discards the log entries from index `from` on. The entries written after it replace them.
 struct TruncateRecord {
   Index from;
-  Term prev_term;  // of from - 1; zero: not known
+  Term prev_term;  // The term of entry `from` - 1, or zero if it is unknown.
   bool operator==(const TruncateRecord&) const = default;
 };
 
-inline constexpr std::size_t entry_record_bytes = sizeof(RecordHead) + 32;  // and the payload
+// The size of an entry record without its payload.
+inline constexpr std::size_t entry_record_bytes = sizeof(RecordHead) + 32;
 inline constexpr std::size_t small_record_bytes = sizeof(RecordHead) + 16;
-// A batch begins with the hard state and a truncation that changes nothing. They restate where the log stands before
-// it, so that it can be understood behind a hole. Batches of earlier versions lack them.
+// The number of records at the start of each batch that repeat the log's current state: the hard state, and a
+// truncation at the end of the log that removes nothing. They allow a batch to be interpreted even if the batches
+// before it are lost. Batches written by earlier versions lack them.
 inline constexpr std::uint32_t restating_records = 2;
 inline constexpr std::size_t empty_batch_bytes = sizeof(BatchHeader) + restating_records * small_record_bytes;
 inline constexpr std::size_t batch_bytes_max = (sizeof(BatchHeader) + 4 * small_record_bytes + entry_record_bytes +
                                                 core::entry_payload_bytes_max + block_bytes - 1) /
                                                block_bytes * block_bytes;
-// Only a batch of one large entry is longer. Earlier versions take a longer one for damage.
+// The size limit of a batch, except for a batch that holds a single large entry. Earlier versions treat any longer
+// batch as damage.
 inline constexpr std::size_t ordinary_batch_bytes_max =
     batch_bytes_max - (core::entry_payload_bytes_max - core::ordinary_payload_bytes_max);
 
@@ -116,7 +131,7 @@ inline constexpr std::size_t ordinary_batch_bytes_max =
   return entry_record_bytes + entry.payload.size_bytes();
 }
 
-// Puts records into memory that the caller sized with record_bytes and small_record_bytes.
+// Serializes records into a buffer. The caller must have sized the buffer with record_bytes() and small_record_bytes.
 class RecordWriter {
  public:
   explicit RecordWriter(char* to) : to_(to) {}
@@ -131,36 +146,42 @@ class RecordWriter {
   char* to_;
 };
 
-// An entry's payload points into `owner`, which holds the bytes that were read.
+// One decoded log record. An entry's payload points into the buffer that was read, which the `owner` argument of
+// read_record() keeps alive.
 using Record = std::variant<core::HardState, TruncateRecord, LogReset, core::Entry>;
-// Takes one record off the reader: malformed, limit_exceeded, or unsupported_version for an unknown kind.
+// Decodes the next record from `reader`. Fails with malformed, with limit_exceeded, or with unsupported_version if the
+// record's kind is unknown.
 [[nodiscard]] base::Result<Record> read_record(base::ByteReader& reader, const std::shared_ptr<const void>& owner);
 
-// Fill in sizes and checksums; `block` is block_bytes long and is zeroed behind the header.
+// Fills in the header's size and checksum, and writes the header to `block`. `block` must be block_bytes long; the rest
+// of it is zeroed.
 void seal_segment_header(SegmentHeader header, char* block);
-// `batch` holds the records behind room for the header; pads with zeros up to length_bytes. Returns the header's
+// Fills in the header's size and checksums, and writes the header to the start of `batch`. The records must already be
+// in `batch`, after the space for the header. Pads the batch with zeros up to length_bytes, and returns the header's
 // checksum.
 std::uint32_t seal_batch(BatchHeader header, std::uint64_t log_id, char* batch);
 
 enum class HeaderCheck : std::uint8_t {
   valid,
-  blank,    // zeros: never written
-  foreign,  // not such a header
-  damaged,  // its magic, and a wrong checksum or impossible lengths
-  newer,    // intact and of a newer format
+  blank,    // The block is all zeros, so it was never written.
+  foreign,  // The block does not start with the expected magic number.
+  damaged,  // The magic number matches, but the checksum is wrong or a field is impossible.
+  newer,    // The header is intact, but has a newer format version.
 };
 [[nodiscard]] bool is_blank(std::string_view bytes);
 [[nodiscard]] HeaderCheck check_segment_header(std::string_view block, SegmentHeader& header);
 [[nodiscard]] HeaderCheck check_batch_header(std::string_view block, std::uint64_t log_id, BatchHeader& header);
 [[nodiscard]] bool is_payload_intact(const BatchHeader& header, std::string_view batch);
-// A log id under which this batch header's checksum is right. Any block gives one: only a second header confirms it.
+// Returns a log id with which the batch header in `block` has a correct checksum. Such an id exists for any block, so
+// the caller must confirm it with a second header.
 [[nodiscard]] std::uint64_t log_id_that_fits(std::string_view block);
-// False if the batch after this whole one can only lie directly behind it. A writer leaves a segment when it is full,
-// or behind a closing marker, which repeats its truncate record. Earlier versions left it for any entry that did not fit.
+// Returns whether the log may continue in another segment after this intact batch. If not, the next batch can only lie
+// directly after it. The writer moves to another segment when the current one is full, or after a closing marker (a
+// batch that repeats its truncate record). Earlier versions moved on without a marker whenever an entry did not fit.
 [[nodiscard]] bool may_end_segment(const BatchHeader& header, std::string_view batch, std::uint32_t segment_bytes);
 
-// The entries [first, last] of a whole batch that was read from disk; checksum_mismatch or malformed when it is not
-// that batch.
+// Decodes the entries from `first` to `ref.last` out of `batch`, which holds a complete batch as read from disk. Fails
+// with checksum_mismatch or malformed if the bytes are not the batch that `ref` describes.
 [[nodiscard]] base::Result<std::vector<core::Entry>> read_entries(const BatchRef& ref, std::uint64_t log_id,
                                                                   Index first, const std::shared_ptr<const void>& owner,
                                                                   std::string_view batch);

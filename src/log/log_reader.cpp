@@ -24,13 +24,14 @@ constexpr const char* try_another_log = ". Read the log of another member";
                              ". Name a member's data directory with --data-dir, and run as a user who may read it");
 }
 
-// O_NONBLOCK: a pipe in a file's place must not hold the command.
+// Opens with O_NONBLOCK, so that the command does not hang if the path is a named pipe.
 UniqueFd open_to_read(const std::string& path) {
   return UniqueFd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
 }
 
-// The lock is given back at once, so that a dump that waits in a pager does not keep the member from starting. If the
-// member then overwrites a batch, the batch's checksum and sequence tell.
+// Throws if a running member holds the directory's lock. The lock is released again immediately, so that a log dump
+// that waits in a pager does not prevent the member from starting. If the member then overwrites a batch, the reader
+// detects that by the batch's checksum and sequence number.
 void refuse_running_member(const std::string& data_dir) {
   const UniqueFd lock = open_to_read(data_dir + "/lock");
   if (!lock.is_open() || ::flock(lock.get(), LOCK_SH | LOCK_NB) == 0 || errno != EWOULDBLOCK) return;
@@ -54,7 +55,8 @@ MetaRecord read_identity(const std::string& data_dir) {
   return *record;
 }
 
-// SegmentFiles would sync every file and keep it open. This image keeps one file open, however long the log is.
+// A read-only view of the segment files that keeps only one file open, however long the log is. SegmentFiles is not
+// used because it would sync every file and keep them all open.
 class ReadOnlySegments final : public LogImage {
  public:
   explicit ReadOnlySegments(std::string dir) : dir_(std::move(dir)) {
@@ -64,7 +66,8 @@ class ReadOnlySegments final : public LogImage {
       if (item->path().extension() == extension) ++slot_count_;
     }
     if (error) refuse_to_read(dir_, error);
-    // The first round finds the largest size, so that the second one names the file that was cut.
+    // Check all files twice. The first pass finds the largest file size, so that the second pass can report a truncated
+    // file.
     for (int round = 0; round < 2; ++round) {
       for (Slot slot = 0; slot < std::max<Slot>(slot_count_, 1); ++slot) check_file(slot);
     }

@@ -1,6 +1,7 @@
-// Reads the log of a data directory whose member is stopped: the entries that the member would start with. It opens every
-// file read-only and blocks the calling thread. It holds one batch at a time, and the place of each. It does not know which
-// entries are committed, because the log does not say.
+// read_log() reads the Raft log of a stopped member, and yields the entries that the member would recover at its next
+// start. It opens all files read-only and blocks the calling thread. It keeps only one batch in memory at a time, plus
+// the location of every batch. It cannot tell which entries are committed, because the log does not store the commit
+// index.
 #pragma once
 
 #include <functional>
@@ -11,12 +12,12 @@
 namespace whitewater::log {
 
 struct LogExtent {
-  Index first;  // last + 1 in a log without entries
+  Index first;  // The index of the first entry, or `last` + 1 if the log has no entries.
   Index last;
 };
 
-// Calls `take` with each entry from `from` on, until it returns false. An entry's payload is valid during the call.
-// Throws FatalError: data_directory, corrupt, newer_format, disk.
+// Calls `take` with each entry from index `from` on, until `take` returns false. An entry's payload is valid only
+// during that call. Throws FatalError with the code data_directory, corrupt, newer_format or disk.
 LogExtent read_log(const std::string& data_dir, Index from, const std::function<bool(const core::Entry&)>& take);
 
 }  // namespace whitewater::log

@@ -9,12 +9,14 @@ namespace whitewater::log {
 namespace {
 
 constexpr std::uint64_t meta_magic = 0x314154454d5757ULL;  // "WWMETA1"
-constexpr std::size_t fixed_bytes = 8 + 2 + 2 + 4;         // magic, version, reserved, body length
+// The size of the fields before the body: magic, version, reserved and body length.
+constexpr std::size_t fixed_bytes = 8 + 2 + 2 + 4;
 constexpr std::size_t body_bytes_max = meta_copy_bytes - fixed_bytes - 4;
 
 }  // namespace
 
-// magic u64 | version u16 | zero u16 | body length u32 | body | crc32c of everything before it.
+// The layout of one copy is:
+// magic u64 | version u16 | zero u16 | body length u32 | body | crc32c of everything before it
 std::string encode(const MetaRecord& record) {
   WW_ASSERT(record.pod_name.size() <= core::member_name_bytes_max);
   std::string body;

@@ -1,7 +1,9 @@
-// The identity record of a data directory: which member this disk is. Two copies with a generation number; a copy is a
-// block of its own, written and synced before the other, so that a stop in between leaves one intact. Pure: encode,
-// decode and choose; the file is data_dir.hpp's business. The Raft configuration, term and vote are not here but in the
-// log.
+// The identity record of a data directory stores which member the disk belongs to. The file holds two copies, each in
+// its own block and with a generation number. One copy is written and synced before the other, so a crash leaves at
+// least one intact.
+//
+// The functions here only encode, decode and choose between the copies; data_dir.hpp does the file I/O. The Raft
+// configuration, term and vote are stored in the log, not in this record.
 #pragma once
 
 #include <cstdint>
@@ -18,34 +20,37 @@ inline constexpr std::size_t meta_copy_bytes = 4096;
 inline constexpr std::size_t meta_file_bytes = 2 * meta_copy_bytes;
 
 enum class MetaState : std::uint8_t {
-  fresh = 1,  // belongs to no cluster yet
-  prepared,   // agreed to found a cluster with the set of `prepared_set_hash`
-  member,     // belongs to `cluster`
-  removed,    // was removed from `cluster`; never starts again
+  fresh = 1,  // The member does not belong to a cluster yet.
+  // The member has agreed to bootstrap a cluster with the initial members that `prepared_set_hash` identifies.
+  prepared,
+  member,   // The member belongs to the cluster in MetaRecord::cluster.
+  removed,  // The member was removed from its cluster and never starts again.
 };
 
 struct MetaRecord {
-  std::uint64_t generation = 0;  // grows by one with every write
-  base::ClusterId cluster;       // zero: none yet
+  std::uint64_t generation = 0;  // A counter that increases by one with every write of the record.
+  base::ClusterId cluster;       // The cluster's id, or zero if the member has no cluster yet.
   base::NodeId node;
-  base::Incarnation incarnation;  // of the running or last process
+  base::Incarnation incarnation;  // The start counter of the running process, or of the last one that ran.
   MetaState state = MetaState::fresh;
   std::uint64_t prepared_set_hash = 0;
-  std::string pod_name;  // at most core::member_name_bytes_max
+  std::string pod_name;  // The member's name, at most core::member_name_bytes_max bytes long.
   bool operator==(const MetaRecord&) const = default;
 };
 
-// One copy, padded with zeros to meta_copy_bytes.
+// Encodes one copy of the identity record, padded with zeros to meta_copy_bytes.
 [[nodiscard]] std::string encode(const MetaRecord& record);
-// Errors: malformed, checksum_mismatch, limit_exceeded, unsupported_version; not_found for a copy of zeros.
+// Decodes one copy of the identity record. Fails with not_found if the copy is all zeros, and otherwise with malformed,
+// checksum_mismatch, limit_exceeded or unsupported_version.
 [[nodiscard]] base::Result<MetaRecord> decode_meta(std::string_view copy);
 
 struct MetaChoice {
-  std::optional<MetaRecord> record;  // nothing: the file never held one
-  bool needs_rewrite = false;        // one copy is damaged or behind
+  std::optional<MetaRecord> record;  // The chosen record, or nullopt if the file has never held a record.
+  bool needs_rewrite = false;        // Whether one of the two copies is damaged or out of date.
 };
-// Picks the newer intact copy. unsupported_version when either is newer than this binary, checksum_mismatch when both
-// are damaged, malformed when two intact copies of one generation differ.
+// Returns the newer of the intact copies in the identity file. Fails with unsupported_version if either copy has a
+// newer format than this binary supports, with checksum_mismatch if both are damaged, and with malformed if two intact
+// copies of the same generation differ.
 [[nodiscard]] base::Result<MetaChoice> choose_meta(std::string_view file);
 
 }  // namespace whitewater::log

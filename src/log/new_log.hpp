@@ -1,6 +1,7 @@
-// write_new_log(): makes a whole log in an empty folder, with as many segment files as it needs and one free. The planner
-// lays it out, and the calling thread blocks for every write. Nothing may rely on the folder before the call has
-// returned, so the files are synced only at the end. Neither the log's budget nor the store's reserve limits it.
+// write_new_log() writes a complete Raft log into an empty directory, with as many segment files as it needs plus a
+// free one. LogPlanner lays the log out, and the calling thread blocks for every write. The files are synced only at
+// the end, so nothing may rely on the directory until the call has returned. The log's size budget and the free space
+// reserved for the store do not limit it.
 #pragma once
 
 #include <deque>
@@ -9,11 +10,12 @@
 
 namespace whitewater::log {
 
-// Random, and not zero.
+// Returns a random, non-zero log id.
 [[nodiscard]] std::uint64_t new_log_id();
 
-// `base` is the index and term of the entry before the first. Of the options it uses the folder, the segment size,
-// direct_io and the ids. Throws FatalError: data_directory, disk, usage.
+// Writes a new log with this hard state and these entries. `base` is the index and term of the entry before the first
+// one. From `options`, only the directory, the segment size, direct_io and the ids are used. Throws FatalError with the
+// code data_directory, disk or usage.
 void write_new_log(const LogOptions& options, const core::HardState& hard_state, TermRun base,
                    const std::deque<core::Entry>& entries);
 

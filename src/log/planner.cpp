@@ -1,5 +1,6 @@
-// Inputs, completions and space. Building batches and rolling segments is in planner_write.cpp, damage in planner_damage.cpp,
-// and the segments beyond the budget in planner_overflow.cpp.
+// This file implements LogPlanner's inputs, write completions and space accounting. planner_write.cpp builds batches
+// and starts new segments, planner_damage.cpp handles damaged files, and planner_overflow.cpp handles segments beyond
+// the size budget.
 #include "log/planner.hpp"
 
 #include <algorithm>
@@ -46,14 +47,14 @@ LogPlanner::LogPlanner(const LogIdentity& identity, Incarnation incarnation, con
     if (!is_live) free_.push_back(slot);
   }
   first_live_ = announced_first_live_ = live_.empty() ? 0 : live_.front().sequence;
-  // The first segment's header goes out before anybody asks, so that the first append does not wait for it.
+  // Write the first segment's header right away, so that the first append does not have to wait for it.
   if (live_.empty()) {
     const bool has_started = start_roll();
     WW_ASSERT(has_started);
   }
-  // Members that start together do not know what is committed, so none can release entries before a new leader's first
-  // entry has reached a majority. A log that is full at its start therefore grows beyond its budget, by enough room for
-  // what precedes that entry.
+  // A log that is full at startup may grow beyond its budget, so that it has room up to a new leader's first entry.
+  // Members that start together do not know the commit index, so none of them can release entries until that entry has
+  // reached a majority.
   if (is_full()) {
     const auto in_use = static_cast<std::uint32_t>(live_.size());
     const std::uint32_t wanted = std::min(in_use + limits_.reserve_segments + 1, segment_files_max);
@@ -74,7 +75,7 @@ void LogPlanner::on_append(LogAppend append) {
   }
   if (!append.entries.empty() && append.entries.front().index <= last_index_) {
     const Index from = append.entries.front().index;
-    // What was released is committed, and the committed part is never superseded (S19).
+    // Released entries are committed, and committed entries must never be replaced (hazard S19).
     WW_ASSERT_MSG(from > released_, "a truncation reaches released entries");
     const TruncateRecord record{from, terms_.term_at(from.prev())};
     terms_.truncate_from(from, record.prev_term);
@@ -101,7 +102,8 @@ void LogPlanner::push(Item item, std::size_t bytes) {
 void LogPlanner::on_release(Index upto) {
   released_ = std::max(released_, std::min(upto, last_index_));
   advance_first_live();
-  // The oldest segment has held a longer end that was replaced. Only further entries can release it.
+  // The oldest segment once held entries beyond the current last index, which were later truncated. It can be released
+  // only after more entries are appended, so let the full log grow by one segment.
   if (!live_.empty() && is_full() && released_.next() >= last_index_ && live_.front().max_index > last_index_) {
     limits_.segments_max = std::max(limits_.segments_max, std::min(slots_ + 1, segment_files_max));
   }
@@ -124,8 +126,8 @@ void LogPlanner::on_write_done(std::uint64_t op_id) {
   check_basic();
 }
 
-// Durable is the contiguous prefix: a later batch that is already on the disk does not count while an earlier one is
-// not.
+// Advances the durable position over the contiguous prefix of completed batches. A completed batch does not count as
+// durable while an earlier one is still in flight.
 void LogPlanner::advance_durable() {
   std::uint64_t durable_first_live = 0;
   while (!in_flight_.empty() && in_flight_.front().is_done) {
@@ -144,8 +146,8 @@ void LogPlanner::advance_durable() {
     durable_token_ = waiting_tokens_.front().token;
     waiting_tokens_.pop_front();
   }
-  // These slots may be reused: a durable batch says that they are not needed, so recovery will not take a torn header
-  // over one of them for damage.
+  // A released segment file may be reused once a durable batch records that it is no longer needed. From then on,
+  // recovery does not mistake a torn header in that file for damage.
   while (!released_slots_.empty() && released_slots_.front().sequence < durable_first_live) {
     const Slot slot = released_slots_.front().slot;
     (is_damaged(slot) ? to_remake_ : free_).push_back(slot);
@@ -201,8 +203,9 @@ void LogPlanner::maybe_grow() {
     output_.grow = to_remake_.front();
     return;
   }
-  // The budget must not stand in the way of a release. A damaged segment is released only after the log has left it.
-  // Entries may be released only after the new leader's first entry, and older ones can precede that.
+  // Exceed the size budget by one segment if entries could otherwise never be released. A damaged segment can be
+  // released only after the log has moved to another one. Likewise, a release may require the new leader's first entry,
+  // and the older entries before it need room too.
   const bool awaits_first_entry = terms_.term_at(last_index_) < placed_hard_state_.term && released_slots_.empty();
   if ((must_leave_segment() || awaits_first_entry) && free_.empty() && slots_ < segment_files_max) {
     limits_.segments_max = std::max(limits_.segments_max, slots_ + 1);
@@ -229,37 +232,42 @@ std::optional<BatchRef> LogPlanner::locate(Index index) const {
 }
 
 std::size_t LogPlanner::entry_payload_bytes_max() const {
-  // Header block, marker block, and a batch that holds this entry alone.
+  // An entry must fit into one segment, in a batch of its own, next to the header block and the last block, which is
+  // reserved for a marker batch.
   const std::size_t room = limits_.segment_bytes - 2 * block_bytes - empty_batch_bytes;
   return std::min(core::entry_payload_bytes_max, room - entry_record_bytes);
 }
 
 std::uint64_t LogPlanner::available_bytes() const { return available_bytes_with(segments_to_come()); }
 
-// One byte lets the leader go on entry by entry while a segment is being made.
+// Returns at least one byte while any space is available, so that the leader keeps sending one entry at a time while a
+// segment file is being created.
 std::uint64_t LogPlanner::certain_bytes() const {
   return std::max<std::uint64_t>(available_bytes_with(0), available_bytes() > 0 ? 1 : 0);
 }
 
-// A careful estimate. A batch that does not fit leaves the end of its segment unused, so each free segment counts
-// without the largest ordinary batch (or without its half where segments are small). A larger one may have to wait for a segment.
+// Returns a conservative estimate of the free space, assuming that `new_segments` files are added. A batch that does
+// not fit leaves the end of its segment unused. So the size of the largest ordinary batch, but at most half a segment,
+// is subtracted from each free segment. A larger batch may have to wait for a segment.
 std::uint64_t LogPlanner::available_bytes_with(std::uint32_t new_segments) const {
   const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
   const std::uint64_t packing = usable - std::min<std::uint64_t>(ordinary_batch_bytes_max, usable / 2);
   const std::uint64_t reserve = limits_.reserve_segments;
   const std::uint64_t whole = free_.size() + (roll_ ? 1U : 0U) + new_segments;
   std::uint64_t bytes = whole > reserve ? (whole - reserve) * packing : 0;
-  // The end of the segment in use counts only while the reserve is whole.
+  // The unused end of the current segment counts only while all reserved segments are still available.
   if (whole >= reserve && !live_.empty() && !roll_) bytes += tail_room_bytes();
   const std::uint64_t queued = queued_bytes_ == 0 ? 0 : queued_bytes_ + queued_bytes_ / 8 + block_bytes;
   return bytes > queued ? bytes - queued : 0;
 }
 
 std::uint64_t LogPlanner::reserve_bytes() const {
-  constexpr std::uint64_t upkeep_blocks_min = 12;  // for the terms, votes and no-ops of a few elections
+  // This many blocks hold the terms, votes and no-op entries of a few elections.
+  constexpr std::uint64_t upkeep_blocks_min = 12;
   if (stalled_) return 0;
   const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
-  // An entry that does not fit into the end of the segment in use leaves that end empty.
+  // Count only one free segment, and not the end of the current one as well: an entry that does not fit into that end
+  // leaves it unused.
   std::uint64_t bytes = usable;
   if (free_.empty() && !roll_ && segments_to_come() == 0) bytes = live_.empty() ? 0 : tail_room_bytes();
   const std::uint64_t kept = std::max<std::uint64_t>(usable / 8, upkeep_blocks_min * block_bytes);
@@ -271,13 +279,15 @@ bool LogPlanner::is_full(std::size_t bytes) const {
   return available_bytes() < round_up_to_block(bytes + empty_batch_bytes + entry_record_bytes);
 }
 
-// A burst can be faster than new segments are made. That is no lack of space, so its appends wait.
+// Returns how many more segment files the log can expect to get. They count as available space, so that a burst of
+// appends that outpaces file creation waits instead of being rejected.
 std::uint32_t LogPlanner::segments_to_come() const {
   return std::min(room_to_grow_, slots_allowed() - slots_ + static_cast<std::uint32_t>(to_remake_.size()));
 }
 
 std::uint32_t LogPlanner::tail_room_bytes() const {
-  // The last block is kept for a marker batch, so that a full log can always say which segments it no longer needs.
+  // The last block is reserved for a marker (an empty batch), so that even a full log can record which segments it no
+  // longer needs.
   const std::uint32_t end = limits_.segment_bytes - block_bytes;
   return tail_offset_ < end ? end - tail_offset_ : 0;
 }

@@ -1,12 +1,16 @@
-// LogPlanner: decides what the log writes, where and when. Sans-I/O: appends, releases and completions come in, write
-// operations and growth requests come out; the same code runs over a real disk and over the simulator's. Owned by one
-// RaftLog or simulated disk and called from its thread. It does not read, does not know the time, and never fails: a
-// log without space holds its appends back (`stalled_for_space`), and `is_full` tells the replica before it comes to
-// that.
+// LogPlanner decides what the Raft log writes, where and when. It does no I/O: it receives appends, releases and write
+// completions, and emits write operations and requests for new segment files. So the same code runs on a real disk and
+// in the simulator. One RaftLog or simulated disk owns it and calls it from one thread.
 //
-// Rules: a batch is written once; at most `writes_in_flight_max` are in flight; durable is the contiguous prefix of
-// completed batches; batches of a new segment wait for its header; a slot is reused only after a durable batch said
-// that it is no longer needed; a damaged one only after its file was made anew. docs/internals/log-format.md has the reasons.
+// The planner never reads, has no clock, and never fails. If the log has no space, appends wait (`stalled_for_space`),
+// and `is_full` warns the replica before that happens.
+//
+// It keeps these rules, for which docs/internals/log-format.md gives the reasons:
+// - Each batch is written once, and at most `writes_in_flight_max` batches are in flight.
+// - A batch counts as durable only when it and all earlier batches have completed.
+// - The batches of a new segment wait until the segment's header is written.
+// - A slot (a segment file) is reused only after a durable batch records that it is no longer needed.
+// - A damaged slot is reused only after its file has been recreated.
 #pragma once
 
 #include <algorithm>
@@ -29,89 +33,112 @@ namespace whitewater::log {
 
 struct PlannerLimits {
   std::uint32_t segment_bytes = 16U << 20;
-  std::uint32_t segments_max = 256;           // the size budget: 4 GiB of 16 MiB segments
-  std::uint32_t writes_in_flight_max = 4;     // W
-  std::uint32_t eager_in_flight_max = 1;      // fewer in flight: write at once; otherwise wait for a full batch
-  std::uint32_t group_bytes_max = 256 << 10;  // a batch takes more only for one large entry
-  std::uint32_t free_segments_min = 2;        // fewer free: ask for another
-  std::uint32_t reserve_segments = 1;         // refused to proposals, kept for hard state, no-ops and configuration
+  std::uint32_t segments_max = 256;  // The log's size budget, in segments. The default is 4 GiB with 16 MiB segments.
+  std::uint32_t writes_in_flight_max = 4;  // The maximum number of batch writes in flight.
+  // While fewer batches than this are in flight, queued records are written at once. Otherwise they wait until they
+  // fill a batch.
+  std::uint32_t eager_in_flight_max = 1;
+  // The size limit of a batch. A batch exceeds it only to hold a single large entry.
+  std::uint32_t group_bytes_max = 256 << 10;
+  std::uint32_t free_segments_min = 2;  // The planner requests another segment file when fewer than this many are free.
+  // The number of free segments that proposals may not use. They are kept for hard state, no-op entries and
+  // configuration changes.
+  std::uint32_t reserve_segments = 1;
 };
 
 struct PlannerOutput {
   std::vector<WriteOp> writes;
-  std::optional<Slot> grow;  // please make a zero-filled segment for this slot; below slots() it replaces a file
+  // A request to create a zero-filled segment file for this slot. If the slot is below LogPlanner::slots(), the new
+  // file replaces an existing one.
+  std::optional<Slot> grow;
 };
 
 class LogPlanner {
  public:
-  // `log` is what recovery returned, `slots` how many segment files exist (at least one), `incarnation` greater than
-  // any in the log. The pool outlives the planner.
+  // `log` is the result of recovery, and `slots` is the number of existing segment files (at least one). `incarnation`
+  // must be greater than any incarnation in the log. `pool` must outlive the planner.
   LogPlanner(const LogIdentity& identity, Incarnation incarnation, const PlannerLimits& limits, const RecoveredLog& log,
              std::uint32_t slots, BufferPool& pool);
 
   void on_append(LogAppend append);
-  // Entries up to `upto` are applied, durable in the store and needed by nobody. Cut to last_index().
+  // Allows the log to discard the entries up to `upto`, which are applied, durable in the store and no longer needed.
+  // `upto` is clamped to last_index().
   void on_release(Index upto);
   void on_write_done(std::uint64_t op_id);
-  // Writes a marker that vouches for the last batch with news, so that damage to that one is no torn tail. Does nothing
-  // if it is vouched for, while anything is queued or in flight, or if the log would be full afterwards.
+  // Writes an empty batch that records that the last non-empty batch is durable, so that recovery does not mistake
+  // later damage to that batch for a torn write. Does nothing if this is already recorded, if anything is queued or in
+  // flight, or if the log would be full afterwards.
   void seal();
-  // The file is to be made anew: at once if it is free, else once it is released. The log leaves it if it is the one
-  // being written. The batches in `range` cannot be read; without a range all can, as from a deleted file that is
-  // still open. False if the file was known to be damaged.
+  // Marks a segment file as damaged, so that it is recreated: at once if it is free, and otherwise after its release.
+  // If it is the file being written, the log moves on to another one. The batches in `range` are unreadable. Without a
+  // range, all batches remain readable, as in a deleted file that is still open. Returns false if the file was already
+  // marked.
   bool on_segment_damaged(Slot slot, std::optional<ByteRange> range = std::nullopt);
   void on_segment_added(Slot slot);
-  // The disk refused (no space); asked again only after `on_growth_retry`.
+  // Reports that the requested segment file could not be created, for example for lack of space. The planner requests
+  // no further file until on_growth_retry() is called.
   void on_segment_add_failed(Slot slot);
   void on_growth_retry();
-  // The volume has room for so many more segments. Until the next refusal, appends may count on them and wait for them.
+  // Reports that the volume has room for `segments` more segment files. Until creating a file fails, the planner counts
+  // them as available space, and appends may wait for them.
   void on_room_to_grow(std::uint32_t segments) { room_to_grow_ = segments; }
-  // Others have used space. More room than before is ignored, because it does not undo a refusal.
+  // Lowers the number of segment files that the volume has room for, after something else has used disk space. A higher
+  // number is ignored, so that it cannot override an earlier failure to create a file.
   void on_room_left(std::uint32_t segments) { room_to_grow_ = std::min(room_to_grow_, segments); }
-  // The log may grow by so many segments beyond its budget. Zero takes that back, and lets it shrink.
+  // Allows the log to grow by `segments` segments beyond its size budget. Zero revokes the allowance and lets the log
+  // shrink.
   void allow_overflow(std::uint32_t segments);
-  // Gives up the slots beyond the budget, if all of them are free and no header within the budget counts them any more.
-  // If it returns true, the caller removes their files before it makes another one.
+  // Drops the segment files beyond the size budget, if all of them are free and no remaining segment header includes
+  // them in its slot_count. If it returns true, the caller must delete those files before it creates another one.
   [[nodiscard]] bool maybe_shrink();
-  // Written into the headers of segments from now on.
+  // Sets the cluster id that is written into all later segment headers.
   void on_cluster(ClusterId cluster) { identity_.cluster = cluster; }
 
-  // Moves out what is to be done; `out` is cleared first and its capacity reused.
+  // Moves the pending writes and the pending request for a segment file into `out`. `out` is cleared first, and its
+  // capacity is reused.
   void take_output(PlannerOutput& out);
 
   [[nodiscard]] std::uint64_t durable_token() const { return durable_token_; }
   [[nodiscard]] std::uint64_t durable_sequence() const { return durable_sequence_; }
   [[nodiscard]] const core::HardState& durable_hard_state() const { return durable_hard_state_; }
-  // The last entry appended, durable or not.
+  // Returns the index of the last appended entry, whether or not it is durable.
   [[nodiscard]] Index last_index() const { return last_index_; }
-  // The oldest entry that can be read from disk; last_index() + 1 when there is none.
+  // Returns the index of the oldest entry that can be read from disk, or last_index() + 1 if there is none.
   [[nodiscard]] Index first_index() const;
-  // The term of an entry from first_index() - 1 to last_index(); zero when it is not known.
+  // Returns the term of an entry between first_index() - 1 and last_index(), or zero if the term is not known.
   [[nodiscard]] Term term_at(Index index) const { return terms_.term_at(index); }
-  // Where to read an entry; nothing while it is not durable, or when it was released, superseded or damaged.
+  // Returns the location of the batch that holds the entry. Returns nullopt if the entry is not durable yet, or was
+  // released, truncated or damaged.
   [[nodiscard]] std::optional<BatchRef> locate(Index index) const;
-  // The durable entries that are not known to be damaged, in order. Takes time for every batch of the log.
+  // Returns, in order, the ranges of durable entries that are not known to be damaged. Its cost is linear in the number
+  // of batches in the log.
   [[nodiscard]] std::vector<EntrySpan> spans() const;
-  // Every slot, except those that wait for their header or for a new file.
+  // Returns the current state of every segment file, except for files whose header is being written and files that wait
+  // to be recreated.
   [[nodiscard]] std::vector<SegmentUse> uses() const;
-  // A release up to here frees every damaged segment. Zero: none waits for a release. It may grow until the log has
-  // left a damaged segment.
+  // Returns the index up to which entries must be released to free all damaged segments, or zero if no damaged segment
+  // waits for a release. The result may increase while the log is still writing to a damaged segment.
   [[nodiscard]] Index damaged_upto() const;
   [[nodiscard]] bool is_damaged(Slot slot) const { return damaged_.contains(slot); }
-  [[nodiscard]] std::size_t damaged_segments() const { return damaged_.size(); }  // not made anew yet
+  // Returns the number of damaged segment files that have not been recreated yet.
+  [[nodiscard]] std::size_t damaged_segments() const { return damaged_.size(); }
 
-  // True when `bytes` more of payload must not be proposed now. The reserve stays free.
+  // Returns whether the log lacks room for a proposal with `bytes` of payload. The reserved segments do not count as
+  // room.
   [[nodiscard]] bool is_full(std::size_t bytes = 0) const;
   [[nodiscard]] std::uint64_t available_bytes() const;
-  // The same without the segments to come, which a volume that fills up may refuse. 0 only if nothing is available.
+  // Like available_bytes(), but excludes the segment files that are yet to be created, because a volume that fills up
+  // may have no room for them. Returns 0 only if available_bytes() is 0.
   [[nodiscard]] std::uint64_t certain_bytes() const;
-  // What a full log still takes of the entries that a leader has sent already. An eighth of a segment stays free.
+  // Returns how many bytes a full log still accepts for entries that the leader has already sent. An eighth of a
+  // segment always stays free.
   [[nodiscard]] std::uint64_t reserve_bytes() const;
-  // Appends wait for a released or an added segment.
+  // Returns whether queued appends are waiting for a segment to be released or added.
   [[nodiscard]] bool stalled_for_space() const { return stalled_; }
-  [[nodiscard]] bool is_growing() const { return growing_; }  // a segment is being made
+  [[nodiscard]] bool is_growing() const { return growing_; }  // Returns whether a segment file is being created.
   [[nodiscard]] std::uint32_t slots() const { return slots_; }
-  // The number of segments that the budget and the overflow allow; the present number while the disk refuses another one.
+  // Returns the number of segments that the size budget and allow_overflow() permit. After creating a segment file has
+  // failed, returns the current number until the retry.
   [[nodiscard]] std::uint32_t slots_max() const { return growth_refused_ ? slots_ : slots_allowed(); }
   [[nodiscard]] std::uint32_t budget_slots() const { return budget_slots_; }
   [[nodiscard]] std::uint32_t overflow_slots() const { return overflow_slots_; }
@@ -130,8 +157,8 @@ class LogPlanner {
   struct LiveSegment {
     Slot slot;
     std::uint64_t sequence;
-    Index max_index;              // highest entry ever put there
-    std::uint64_t last_sequence;  // of its last batch; zero while it has none
+    Index max_index;              // The highest entry index that was ever written to this segment.
+    std::uint64_t last_sequence;  // The sequence number of the segment's last batch, or zero if it has no batch yet.
     std::uint32_t durable_bytes = block_bytes;
   };
   struct BatchInFlight {
@@ -148,19 +175,21 @@ class LogPlanner {
     std::uint64_t op_id;
     LiveSegment segment;
     Buffer buffer;
-    std::uint32_t slot_count;  // in its header
+    std::uint32_t slot_count;  // The number of segment files that the new segment's header records.
   };
   struct WaitingToken {
-    std::uint64_t sequence;  // durable with this batch
+    std::uint64_t sequence;  // The sequence number of the batch whose durability makes `token` durable.
     std::uint64_t token;
   };
   struct ReleasedSlot {
     Slot slot;
     std::uint64_t sequence;
   };
-  struct Plan {  // which items make up the next batch
+  struct Plan {  // Describes which queued items form the next batch.
     std::size_t items = 0;
-    std::size_t payload_bytes = 0;  // like `records`, without the restating records
+    // The size of the planned records. Like `records`, it excludes the two records that repeat the log's state at the
+    // start of every batch.
+    std::size_t payload_bytes = 0;
     std::uint32_t records = 0;
     std::uint32_t entries = 0;
     bool is_blocked_by_space = false;
@@ -202,15 +231,15 @@ class LogPlanner {
   PlannerLimits limits_;
   BufferPool& pool_;
 
-  // What was appended, in order, and not yet put into a batch.
+  // The appended items that have not been put into a batch yet, in order.
   std::deque<Item> queue_;
   std::size_t queued_bytes_ = 0;
-  Index last_index_;  // including queue_
-  TermRuns terms_;    // including queue_
+  Index last_index_;  // The index of the last appended entry, including entries still in queue_.
+  TermRuns terms_;    // The terms of the appended entries, including entries still in queue_.
   Index released_;
   std::uint64_t last_token_ = 0;
 
-  // What was put into batches.
+  // The following fields describe the log as far as it has been put into batches.
   Index placed_index_;
   Term placed_term_;
   core::HardState placed_hard_state_;
@@ -218,32 +247,40 @@ class LogPlanner {
   std::uint64_t next_sequence_ = 1;
   std::uint32_t chain_ = 0;
   std::uint64_t batches_written_ = 0;
-  std::uint64_t news_sequence_ = 0;         // of this run's last batch that is no marker
-  std::uint64_t vouched_sequence_ = 0;      // the highest durable_upto that was written
-  std::uint64_t superseding_sequence_ = 0;  // of the last batch with a truncation or reset
+  // The sequence number of the last batch that this process wrote with new records in it (that is, not an empty marker
+  // batch).
+  std::uint64_t news_sequence_ = 0;
+  // The highest `durable_upto` value that was written into a batch header or segment header.
+  std::uint64_t vouched_sequence_ = 0;
+  // The sequence number of the last batch that contains a truncation or a reset.
+  std::uint64_t superseding_sequence_ = 0;
 
-  // Where batches go.
-  std::deque<LiveSegment> live_;  // oldest first; the last one is written to
+  // The following fields track the segment files and where the next batch is written.
+  std::deque<LiveSegment> live_;  // The segments in use, oldest first. New batches go to the last one.
   std::uint32_t tail_offset_ = 0;
   std::uint64_t next_segment_sequence_ = 1;
   std::optional<Roll> roll_;
   std::deque<Slot> free_;
-  std::deque<ReleasedSlot> released_slots_;  // free once a durable batch says so
+  // The released segments. Each becomes free once a durable batch records that it is no longer needed.
+  std::deque<ReleasedSlot> released_slots_;
   std::uint64_t first_live_ = 0;
-  std::uint64_t announced_first_live_ = 0;  // in a batch that was submitted
+  std::uint64_t announced_first_live_ = 0;  // The latest value of first_live_ that a submitted batch carries.
   std::uint32_t slots_ = 0;
-  std::uint32_t budget_slots_ = 0;  // as configured; limits_.segments_max is never less than slots_
+  // The configured size budget, in segments. limits_.segments_max can be higher, because it is never less than slots_.
+  std::uint32_t budget_slots_ = 0;
   std::uint32_t overflow_slots_ = 0;
-  // The slots within the budget whose header on the disk may count files beyond it. A start would take those for lost.
+  // The slots within the size budget whose on-disk header may still count files beyond the budget. If those files were
+  // deleted now, the next start would report them as lost.
   std::set<Slot> counting_overflow_;
   bool growing_ = false;
   bool growth_refused_ = false;
-  std::uint32_t room_to_grow_ = 0;  // in segments
+  std::uint32_t room_to_grow_ = 0;  // The number of additional segment files that the volume has room for.
   bool stalled_ = false;
-  std::map<Slot, std::vector<ByteRange>> damaged_;  // until the file is new; with what cannot be read
-  std::deque<Slot> to_remake_;                      // damaged and needed no more
+  // The damaged segment files, each with its unreadable byte ranges. A file stays here until it has been recreated.
+  std::map<Slot, std::vector<ByteRange>> damaged_;
+  std::deque<Slot> to_remake_;  // The damaged segment files that are no longer needed and wait to be recreated.
 
-  // Writes under way, and what is durable.
+  // The following fields track the writes in flight and what is already durable.
   std::deque<BatchInFlight> in_flight_;
   std::deque<WaitingToken> waiting_tokens_;
   std::uint64_t next_op_id_ = 1;

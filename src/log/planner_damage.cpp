@@ -1,5 +1,5 @@
-// What LogPlanner does about damaged segment files, and what it tells those who look for damage or mend it. A damaged
-// slot goes the ordinary way from live to released. Then it waits for a new file instead of becoming free.
+// This file implements how LogPlanner handles damaged segment files, and the queries that the scrub and the repair use.
+// A damaged segment is released like any other. It then waits for its file to be recreated, instead of becoming free.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -24,7 +24,7 @@ bool LogPlanner::on_segment_damaged(Slot slot, std::optional<ByteRange> range) {
   WW_ASSERT(slot < slots_);
   const auto [known, is_new] = damaged_.try_emplace(slot);
   const auto live = std::find_if(live_.begin(), live_.end(), [slot](const LiveSegment& s) { return s.slot == slot; });
-  // Batches that are written later are not damaged yet.
+  // Limit the damaged range to what is durable now, because batches that are written later are not affected.
   if (range && live != live_.end()) add_range(known->second, {range->begin, std::min(range->end, live->durable_bytes)});
   if (std::erase(free_, slot) > 0) to_remake_.push_back(slot);
   advance_first_live();
@@ -49,16 +49,20 @@ bool LogPlanner::is_damage_unannounced() const {
   });
 }
 
-// Until there is a free slot, appends go on in a damaged segment: a full volume must not stop the member's votes.
+// Returns whether the log should move to a new segment although no append requires it. Until a segment file is free,
+// appends continue even in a damaged segment, because a full volume must not prevent the member from voting.
 bool LogPlanner::must_leave_segment() const {
   if (roll_) return false;
   const bool has_marker_block = tail_offset_ + block_bytes <= limits_.segment_bytes;
-  // A full log gets no append, so a second marker has to begin the next segment itself.
+  // A full log gets no appends that would start a new segment. So move on also if a marker batch is due and an earlier
+  // marker has used up the segment's reserved last block.
   return is_tail_damaged() || (!has_marker_block && wants_marker());
 }
 
-// A segment may hold superseded entries beyond the last index, which no release reaches in an idle log. Damage must not
-// wait for them. They count until the truncation is durable, because a crash would bring them back.
+// Returns the index up to which entries must be released before `segment` can be freed. A segment may hold truncated
+// entries beyond the last index, which an idle log never releases. While any file is damaged, those entries are ignored
+// so that they do not delay its replacement. They still count until the truncation is durable, because a crash would
+// bring them back.
 Index LogPlanner::needed_upto(const LiveSegment& segment) const {
   if (damaged_.empty() || superseding_sequence_ > durable_sequence_) return segment.max_index;
   const auto& refs = index_.refs();
@@ -67,7 +71,7 @@ Index LogPlanner::needed_upto(const LiveSegment& segment) const {
   return behind == refs.begin() ? Index(0) : std::prev(behind)->last;
 }
 
-// Segments are released in order, so the earlier ones count too.
+// Segments are released in order, so the result also covers all segments before a damaged one.
 Index LogPlanner::damaged_upto() const {
   if (damaged_.empty()) return Index(0);
   Index needed;
@@ -79,7 +83,8 @@ Index LogPlanner::damaged_upto() const {
   return std::min(upto, last_index_);
 }
 
-// The index and the terms agree up to here: the terms follow the queue already.
+// Returns the index up to which index_ and terms_ describe the same entries. They can differ after it, because terms_
+// already reflects truncations and resets that are still queued.
 Index LogPlanner::settled_upto() const {
   Index upto = placed_index_;
   for (const Item& item : queue_) {

@@ -1,8 +1,8 @@
-// The segments beyond the log's budget: when the log may have them, and how it gets rid of them.
+// This file decides when the log may have segment files beyond its size budget, and how it removes them again.
 //
-// Each header says how many files the log had when it was written, and a start takes a missing one for damage. So the log
-// first moves out of the extra files, then writes a header with the lower count into every remaining one, and only then
-// lets the extra files go. Earlier versions can open the log at every point of that.
+// Each segment header records how many files the log had when the header was written, and startup treats a missing file
+// as damage. So the log first stops using the extra files, then writes a header with the lower count into every
+// remaining file, and only then drops the extra files. Earlier versions can open the log at every step.
 #include <algorithm>
 
 #include "log/planner.hpp"
@@ -37,7 +37,7 @@ bool LogPlanner::is_overflow_unused() const {
 
 bool LogPlanner::maybe_shrink() {
   if (!is_overflow_unused() || !counting_overflow_.empty()) return false;
-  // The log must not be full afterwards.
+  // Do not shrink if the log would be full afterwards.
   if (free_slots_in_budget() <= limits_.reserve_segments || queued_bytes_ > 0) return false;
   std::erase_if(free_, [this](Slot slot) { return slot >= budget_slots_; });
   slots_ = limits_.segments_max = budget_slots_;

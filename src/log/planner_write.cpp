@@ -1,5 +1,5 @@
-// How LogPlanner turns what was appended into writes: which items make a batch, where it goes, and the step to the next
-// segment.
+// This file implements how LogPlanner turns appends into writes: which queued items form a batch, where the batch is
+// written, and how the log moves to the next segment.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -26,7 +26,8 @@ void LogPlanner::pump() {
     const Plan plan = plan_batch();
     if (plan.is_blocked_by_space) {
       if (leave_segment()) break;
-      // Every slot is taken. Released segments become free once a marker in the reserved block says so.
+      // No segment file is free. Write an empty batch (a marker) into the segment's reserved last block. It records
+      // which segments were released, and so allows their reuse.
       const bool has_marker_block = tail_offset_ + block_bytes <= limits_.segment_bytes;
       if (wants_marker() && has_marker_block && in_flight_.empty()) {
         write_batch(Plan{});
@@ -47,7 +48,8 @@ void LogPlanner::seal() {
   if (tail_room_bytes() > 0) {
     write_batch(Plan{});
   } else if (free_.size() > limits_.reserve_segments) {
-    // The next append would begin a segment too, and its header vouches like a marker.
+    // The segment is full, so start the next one, as the next append would. Its header records the durable position
+    // just like a marker batch.
     const bool has_started = start_roll();
     WW_ASSERT(has_started);
     maybe_grow();
@@ -55,7 +57,8 @@ void LogPlanner::seal() {
   check_basic();
 }
 
-// Tokens at the head of the queue have all their records in batches: they are durable with the newest batch.
+// Removes the tokens at the head of the queue. All records before such a token are already in batches, so the token is
+// durable as soon as the newest batch is.
 void LogPlanner::take_leading_marks() {
   while (!queue_.empty() && std::holds_alternative<TokenMark>(queue_.front())) {
     const std::uint64_t token = std::get<TokenMark>(queue_.front()).token;
@@ -68,11 +71,12 @@ void LogPlanner::take_leading_marks() {
   }
 }
 
-// Group commit without a timer: the device is the clock. Nothing in flight: write what there is. Otherwise wait until a
-// batch is full or the device is done.
+// Implements group commit without a timer. If no write is in flight, the queued records are written at once. Otherwise
+// they wait until they fill a batch or the write in flight completes.
 bool LogPlanner::may_write_now() const {
   if (in_flight_.size() >= limits_.writes_in_flight_max) return false;
-  // The marker may use the reserved block. A full log gets no more appends, so nothing else would free its segments.
+  // With an empty queue, only a marker (an empty batch that records released segments) may be due. It may use the
+  // segment's reserved last block, because a full log gets no appends and nothing else would free its segments.
   if (queue_.empty()) {
     return wants_marker() && in_flight_.empty() && tail_offset_ + block_bytes <= limits_.segment_bytes;
   }
@@ -80,8 +84,8 @@ bool LogPlanner::may_write_now() const {
   return queued_bytes_ + empty_batch_bytes >= limits_.group_bytes_max;
 }
 
-// Whether to write a marker: a batch without news, which only says that segments are no longer needed. While there
-// are enough free slots and no damaged one waits, the next ordinary batch says it.
+// Returns whether to write a marker, which is an empty batch that only records that segments are no longer needed. If
+// enough files are free and no damaged one waits for this, the next ordinary batch records it instead.
 bool LogPlanner::wants_marker() const {
   return announced_first_live_ < first_live_ && (free_.size() < limits_.free_segments_min || is_damage_unannounced());
 }
@@ -95,7 +99,8 @@ LogPlanner::Plan LogPlanner::plan_batch() const {
     std::size_t item_bytes = small_record_bytes;
     if (entry != nullptr) item_bytes = record_bytes(*entry);
     if (std::holds_alternative<TokenMark>(item)) item_bytes = 0;
-    // A truncation or reset comes first in its batch, so that the batch's entries are one contiguous range.
+    // A truncation or reset must precede all entries of its batch, so that the batch's entries form one contiguous
+    // range.
     const bool supersedes = std::holds_alternative<TruncateRecord>(item) || std::holds_alternative<LogReset>(item);
     if (supersedes && plan.entries > 0) break;
     const bool is_over_group = bytes + item_bytes > limits_.group_bytes_max;
@@ -204,17 +209,19 @@ void LogPlanner::place_entries(const BatchHeader& header) {
   index_.add({first, last, header.sequence, segment.sequence, segment.slot, header.offset_bytes, header.length_bytes});
 }
 
-// A segment with room left gets a closing marker. So a log that ends without one, in a segment with room, is known to
-// end there, even if another file is lost.
+// Moves the log to a new segment, or returns false if no file is free. If the current segment still has room, it first
+// gets a closing marker (a special empty batch). So if recovery finds a segment with room and no closing marker, it
+// knows that the log ends there, even if another file is lost.
 bool LogPlanner::leave_segment() {
   if (free_.empty()) return false;
   if (tail_room_bytes() > 0) write_batch(Plan{.closes_segment = true});
   return start_roll();
 }
 
-// The next segment's header is a write of its own, and batches in that segment wait for it: so a batch in a segment
-// without a readable header was never acknowledged. Earlier batches may still be in flight beside it; the chain through
-// `prev_crc` makes the segment unreachable when one of them is lost.
+// Starts a new segment by submitting its header, or returns false if no file is free. The segment's batches wait for
+// that write, so a batch in a segment without a readable header was never acknowledged. Batches of the previous segment
+// may still be in flight. If one of them is lost, the `prev_crc` chain breaks, and recovery does not enter the new
+// segment.
 bool LogPlanner::start_roll() {
   WW_ASSERT(!roll_);
   if (free_.empty()) return false;
@@ -237,7 +244,8 @@ bool LogPlanner::start_roll() {
   header.vote = placed_hard_state_.vote.value;
   header.segment_bytes = limits_.segment_bytes;
   header.prev_crc = chain_;
-  // The count has to cover the segment that follows this one, so that a start notices when that file is missing.
+  // The file count must include the file that the next segment will use, so that startup notices if that file is
+  // missing.
   header.slot_count = is_overflow_unused() && free_slots_in_budget() > 0 ? budget_slots_ : slots_;
   if (header.slot_count > budget_slots_ && slot < budget_slots_) counting_overflow_.insert(slot);
 

@@ -13,7 +13,7 @@
 namespace whitewater::log {
 namespace {
 
-// The probe waits no longer than this for one write: a disk that hangs is for the log's own watchdog.
+// The time limit for one probe write. Monitoring a hung disk is the job of the log's watchdog, not of the probe.
 constexpr int single_write_timeout_ms = 2000;
 
 }  // namespace

@@ -1,6 +1,6 @@
-// The start-up probe: how long one write takes through an executor, the way the log will use it (submit, eventfd,
-// reap). Blocks for a bounded time; runs before anything else is written, and changes nothing: it writes back what is
-// there, since a later recovery may read through a segment that is needed no more.
+// The startup probe measures the latency of a single write through a LogExecutor, in the way that the log will use it
+// (submit, wait on the eventfd, reap). It blocks for a bounded time and runs before any other write. It writes back the
+// bytes that are already on disk, because a later recovery may still read a segment that is no longer needed.
 #pragma once
 
 #include <string_view>
@@ -12,16 +12,17 @@ namespace whitewater::log {
 
 inline constexpr std::uint32_t probe_writes_max = 64;
 inline constexpr std::uint32_t probe_writes_warmup = 2;
-inline constexpr base::Duration probe_time_max = base::milliseconds(12);  // for each strategy
+// The time limit for probing one write strategy.
+inline constexpr base::Duration probe_time_max = base::milliseconds(12);
 
 struct ProbeResult {
-  base::Duration p50{0};  // zero when not one write finished in time
+  base::Duration p50{0};  // The median write latency, or zero if no measured write finished in time.
   std::uint32_t writes = 0;
-  int error = 0;  // an errno that the executor reported
+  int error = 0;  // The errno of a failed write, or 0 if none failed.
 };
 
-// Writes the blocks of `content` to where they were read from, `slot` from `offset_bytes` on, one block at a time, by
-// way of the buffer `block`.
+// Measures write latency by writing `content` back, one block at a time, to where it was read from: the segment file
+// `slot`, starting at `offset_bytes`. `block` is the buffer used for each write.
 [[nodiscard]] ProbeResult probe_writes(LogExecutor& executor, int completion_fd, const Buffer& block, Slot slot,
                                        std::uint32_t offset_bytes, std::string_view content);
 

@@ -1,5 +1,5 @@
-// The steady state: appends, reads, completions. Opening and the choice of strategy are in raft_log_open.cpp,
-// damage in raft_log_damage.cpp.
+// This file implements RaftLog's normal operation: appends, reads and completions. raft_log_open.cpp opens the log and
+// chooses the write strategy, and raft_log_damage.cpp handles damaged files.
 #include "log/raft_log.hpp"
 
 #include <poll.h>
@@ -31,15 +31,16 @@ base::Duration now() {
 
 }  // namespace
 
-// The executors finish their writes before the buffers and the files go.
+// Destroys the executors first, so that their writes finish before the buffers are freed and the files are closed.
 RaftLog::~RaftLog() {
   if (executor_ && failure_.empty() && std::uncaught_exceptions() == 0) seal_and_wait();
   draining_executor_.reset();
   executor_.reset();
 }
 
-// It tells neither the sink nor the observer, whose owners may be gone. After any failure the log stays unsealed, which
-// is how a crash leaves it.
+// Finishes the pending writes and then seals the log with an empty batch that records that they are durable. It calls
+// neither the log sink nor the latency observer, because their owners may already be destroyed. On any failure it
+// leaves the log unsealed, just as a crash would.
 void RaftLog::seal_and_wait() noexcept {
   const base::Duration deadline = now() + seal_wait_max;
   while (now() < deadline) {
@@ -129,11 +130,13 @@ void RaftLog::maybe_shrink() {
              {{"freed_mib", std::uint64_t{count - kept} * files_.segment_bytes() >> 20U}});
 }
 
-// On a copy-on-write file system an overwrite needs new space, so on a full volume a write fails and ends the process.
-// The log refuses commands earlier, while there is still room for terms, votes and no-ops.
+// Checks the free space on a copy-on-write file system. There even an overwrite needs new space, so on a full volume a
+// write would fail and stop the process. The log therefore rejects client commands earlier, while there is still room
+// for terms, votes and no-op entries.
 void RaftLog::watch_volume() {
   const VolumeSpace volume = volume_space(files_.dir());
-  // The leader is told a little before is_for_upkeep_only(), so that the entries under way still fit.
+  // The room reported to the leader reaches zero slightly before is_for_upkeep_only() becomes true, so that the entries
+  // in flight still fit.
   volume_room_bytes_ = volume.free_bytes - std::min(volume.free_bytes, volume.reserve_bytes / 16 * 5);
   const bool is_short = volume.is_for_upkeep_only();
   if (std::exchange(is_volume_short_, is_short) == is_short) return;
@@ -154,7 +157,7 @@ void RaftLog::run_planner() {
   }
   planner_.take_output(output_);
   for (const auto& op : output_.writes) {
-    // Only a write that had the device to itself, from start to end, says how fast the strategy is.
+    // A write is a valid latency sample for the strategy only if no other write overlapped with it.
     const bool is_alone = timings_.empty() && !planner_.is_growing();
     for (auto& timing : timings_) timing.was_alone = false;
     timings_.push_back({op.id, now(), static_cast<std::uint32_t>(op.bytes.size()), is_alone});
@@ -194,7 +197,8 @@ void RaftLog::poll(LogEvents& events) {
   events.durable_token = planner_.durable_token();
 }
 
-// A short write is an error like any other: what is on the disk is not known, and the batch is never written again.
+// A short write is fatal like any other write error, because the state of the disk is unknown and a batch is never
+// written twice.
 void RaftLog::on_write_completion(const Completion& completion) {
   const auto timing =
       std::find_if(timings_.begin(), timings_.end(), [&](const WriteTiming& t) { return t.op_id == completion.id; });
@@ -211,7 +215,8 @@ void RaftLog::on_write_completion(const Completion& completion) {
   const base::Duration latency = at - timing->started;
   ++stats_.writes;
   stats_.written_bytes += timing->bytes;
-  // The probe has written single blocks, and a larger write takes longer with any strategy.
+  // Only single-block writes are comparable with the startup probe, because a larger write takes longer with any
+  // strategy.
   const bool is_sample = timing->was_alone && timing->bytes == block_bytes;
   timings_.erase(timing);
   planner_.on_write_done(completion.id);
@@ -222,7 +227,8 @@ void RaftLog::on_write_completion(const Completion& completion) {
   if (strategy) switch_strategy(*strategy);
 }
 
-// The old executor finishes the writes that it has. The planner takes completions from both, in any order.
+// The old executor is kept until its writes have finished. The planner accepts completions from both executors, in any
+// order.
 void RaftLog::switch_strategy(Strategy strategy) {
   std::string refusal;
   std::unique_ptr<LogExecutor> next = make_executor(strategy, refusal);
@@ -269,7 +275,8 @@ void RaftLog::read(Index first, std::size_t max_bytes, std::uint64_t request_id)
   if (!early_reads_.empty()) (void)::eventfd_write(completion_fd_.get(), 1);
 }
 
-// One read in flight: a follower that lags far behind must not take the device from the writes.
+// Only one read is in flight at a time, so that a follower that lags far behind cannot take disk bandwidth from the
+// writes.
 void RaftLog::start_next_read(std::vector<FinishedRead>& finished) {
   WW_ASSERT(!read_in_flight_);
   while (!reads_.empty()) {
@@ -305,8 +312,8 @@ void RaftLog::on_read_completion(const Completion& completion, LogEvents& events
   if (error != 0 && !is_damage_error(error)) fail("a read from the log failed", error);
   ReadRequest& request = reads_.front();
   const Index next = request.first + request.entries.size();
-  // The entries may have been released or superseded during the read, and the segment reused: if so, the bytes are of
-  // no use. Look again.
+  // Locate the entry again. During the read it may have been released or truncated, and its segment reused. In that
+  // case the bytes that were read are useless.
   const auto ref = planner_.locate(next);
   if (!ref || ref->sequence != reading_.sequence) {
     start_next_read(events.reads);

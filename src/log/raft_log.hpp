@@ -1,8 +1,9 @@
-// RaftLog: the durable log as the server's loop uses it. Owns the segment files, the planner, the executor and the
-// helper thread that adds segments; every call comes from the loop's thread, which polls `completion_fd` and then calls
-// `poll`. It decides nothing about Raft, keeps no entries in memory once written, and never retries a write: its error
-// is thrown as a FatalError and after that nothing is reported durable again. Damage that a read or a check finds ends
-// nothing: the file is made anew once the owner has released it.
+// RaftLog is the durable Raft log that the server uses. It owns the segment files, the planner, the executor and the
+// helper thread that creates segment files. All calls come from the replica's thread, which waits for `completion_fd`
+// and then calls `poll`. RaftLog makes no Raft decisions and keeps no entries in memory once they are written.
+//
+// A failed write is never retried: it throws a FatalError, and nothing is reported as durable afterwards. Damage that a
+// read or the scrub finds is not fatal. The damaged file is recreated once the owner has released its entries.
 #pragma once
 
 #include <cstdint>
@@ -28,32 +29,42 @@
 namespace whitewater::log {
 
 struct LogOptions {
-  std::string dir;  // made when missing; holds nothing but segments
+  std::string dir;  // The log's directory, which holds only segment files. It is created if it is missing.
   std::uint32_t segment_bytes = 16U << 20;
-  std::uint32_t initial_segments = 2;  // zero-filled before the first start goes on
+  // The number of segment files that the first start creates and zero-fills before it continues.
+  std::uint32_t initial_segments = 2;
   std::uint64_t budget_bytes = 4ULL << 30;
   Strategy strategy = Strategy::automatic;
-  bool direct_io = true;  // false: the file system has no O_DIRECT; then the strategy is `buffered`
-  bool probe = true;      // false: take the first strategy that works
-  base::Duration growth_retry_interval = base::seconds(10);  // after the disk refused a segment
-  base::Duration seal_after = base::seconds(1);              // without an append
+  bool direct_io = true;  // Whether the file system supports O_DIRECT. If not, the log uses the `buffered` strategy.
+  // Whether to measure the write strategies at startup. If false, the log uses the first one that works.
+  bool probe = true;
+  // How long to wait before retrying after a segment file could not be created.
+  base::Duration growth_retry_interval = base::seconds(10);
+  // After this long without an append, the log writes an empty batch that records that the last write is durable.
+  base::Duration seal_after = base::seconds(1);
   NodeId node;
-  ClusterId cluster;                       // zero until known; see RaftLog::set_cluster
-  Incarnation incarnation;                 // of this start, from the identity record
-  bool must_exist = false;                 // a member's log: an empty one is damage, not a beginning
-  Index keep_from;                         // recovered entries from here on are handed over in memory ...
-  std::size_t keep_bytes_max = 64U << 20;  // ... the newest up to this much
-  UringOptions uring;                      // of the strategy `uring`
+  ClusterId cluster;        // The cluster's id, or zero until it is known (see RaftLog::set_cluster).
+  Incarnation incarnation;  // The start counter of this process, taken from the identity record.
+  // Whether the member is known to have a log. If so, an empty log counts as damage instead of a first start.
+  bool must_exist = false;
+  // RaftLog::open() returns the recovered entries from this index on in memory, up to `keep_bytes_max`.
+  Index keep_from;
+  // The size limit for the recovered entries that are returned in memory. The newest entries are kept.
+  std::size_t keep_bytes_max = 64U << 20;
+  UringOptions uring;  // The options for Strategy::uring.
 };
 
-inline constexpr std::uint32_t log_segment_bytes_min = 4U << 20;  // holds any ordinary entry
+// The smallest segment size that RaftLog accepts. It is enough for any entry of ordinary size.
+inline constexpr std::uint32_t log_segment_bytes_min = 4U << 20;
 
-// The log cannot be opened, because something that it needs is damaged or missing. salvage.hpp reads what is left.
+// Thrown if the log cannot be opened because data that it needs is damaged or missing. salvage.hpp can read what is
+// left.
 class LogDamage : public base::FatalError {
  public:
   LogDamage(base::ExitCode code, const std::string& sentence, const std::string& advice)
       : FatalError(code, sentence + ". " + advice), sentence_bytes_(sentence.size()) {}
-  // What and where, without the advice and without a full stop.
+  // Returns the part of the message that describes the damage and its location, without the advice and the final full
+  // stop.
   [[nodiscard]] std::string sentence() const { return {what(), sentence_bytes_}; }
 
  private:
@@ -62,35 +73,41 @@ class LogDamage : public base::FatalError {
 
 struct LogStats {
   Strategy strategy = Strategy::thread;
-  std::string reason;  // why this strategy
+  std::string reason;  // The reason why `strategy` was chosen.
   std::uint64_t writes = 0;
   std::uint64_t written_bytes = 0;
   std::uint64_t batches = 0;
   std::uint64_t reads = 0;
-  std::uint64_t torn_bytes = 0;  // dropped at this start
+  std::uint64_t torn_bytes = 0;  // The size of the incompletely written batches that recovery dropped at this start.
   std::uint64_t strategy_switches = 0;
   std::uint32_t segments = 0;
   std::uint32_t segments_free = 0;
-  std::uint32_t segments_max = 0;  // the budget, or what there is while the disk refuses more
+  // The number of segments that the log may have. After creating a segment file has failed, it is the current number.
+  std::uint32_t segments_max = 0;
   std::uint64_t available_bytes = 0;
   bool is_full = false;
-  base::Duration probe_uring_p50{0};  // zero: not measured
+  // The median io_uring write latency in the startup probe, or zero if it was not measured.
+  base::Duration probe_uring_p50{0};
   base::Duration probe_thread_p50{0};
-  base::Duration oldest_write_age{0};  // of a write in flight: the disk watchdog's input
-  Index damaged_upto;  // a release up to here frees every damaged segment; zero: none waits for a release
-  std::uint32_t damaged_segments = 0;  // not made anew yet
-  std::uint64_t damage_found = 0;      // segment files, since the opening; without OpenedLog::mended
-  std::string damage;                  // the last one, a sentence without a full stop
+  base::Duration oldest_write_age{0};  // The age of the oldest write in flight. The disk watchdog monitors it.
+  // The index up to which entries must be released to free all damaged segments, or zero if none waits for a release.
+  Index damaged_upto;
+  std::uint32_t damaged_segments = 0;  // The number of damaged segment files that have not been recreated yet.
+  // The number of segment files found damaged since the log was opened, excluding those reported in OpenedLog::mended.
+  std::uint64_t damage_found = 0;
+  std::string damage;  // A description of the most recent damage, as a sentence without a full stop.
 };
 
 struct FinishedRead {
   std::uint64_t request_id = 0;
-  bool is_missing = false;  // the first entry is not on disk: released, superseded, damaged or not durable yet
+  // Whether the first requested entry could not be read because it is released, truncated, damaged or not durable yet.
+  bool is_missing = false;
   std::vector<core::Entry> entries;
 };
 
 struct LogEvents {
-  std::uint64_t durable_token = 0;  // the highest with everything before it durable
+  // The highest LogAppend::token for which that append and all earlier ones are durable.
+  std::uint64_t durable_token = 0;
   std::vector<FinishedRead> reads;
 };
 
@@ -98,49 +115,61 @@ struct OpenedLog;
 
 class RaftLog {
  public:
-  // Throws LogDamage (corrupt, disk) before it has changed anything, or another FatalError: newer_format, data_directory,
-  // disk or usage. Lines about what was found go to the sink.
+  // Opens and recovers the log, and logs its findings to `sink`. If needed data is damaged, throws LogDamage (code
+  // corrupt or disk) before changing anything. Other failures throw FatalError with the code newer_format,
+  // data_directory, disk or usage.
   [[nodiscard]] static OpenedLog open(const LogOptions& options, base::LogSink& sink);
-  ~RaftLog();  // waits for the writes in flight, and seals the log unless something has failed
+  // Waits for the writes in flight. Unless something has failed, it then writes an empty batch that records that they
+  // are durable.
+  ~RaftLog();
   RaftLog(const RaftLog&) = delete;
   RaftLog& operator=(const RaftLog&) = delete;
 
-  // Never blocks. Throws FatalError after a device error.
+  // Queues the append without blocking. Throws FatalError if an earlier I/O operation has failed.
   void append(LogAppend append);
   void release(Index upto);
-  // Answers in a later poll with entries from `first` on: at least one where there is one, then up to `max_bytes`.
+  // Starts to read the entries from `first` on; a later poll() returns the result. The result holds up to `max_bytes`
+  // of entries, but at least one entry if `first` is on disk.
   void read(Index first, std::size_t max_bytes, std::uint64_t request_id);
-  // Readable when poll has something to do.
+  // Returns an eventfd that is readable whenever poll() has work to do.
   [[nodiscard]] int completion_fd() const { return completion_fd_.get(); }
-  // Fills `events` (cleared first). Throws FatalError on a failed write.
+  // Processes the completed I/O and reports the results in `events`, which is cleared first. Throws FatalError if a
+  // write has failed.
   void poll(LogEvents& events);
-  // Tries again what lacked disk space or memory: a segment that the volume refused some time ago, a write that the
-  // kernel could not take. Call it now and then: a member without room appends nothing, so no other call would notice
-  // that space was freed. It also notices that others have used the space on which the log counts, and seals an idle log.
-  // And it removes the segments beyond the budget once the log has left them.
+  // Does the log's periodic maintenance:
+  // - Retries creating a segment file for which the volume had no room, and writes that the kernel had no memory for.
+  // - Notices if something else has used the disk space that the log was counting on.
+  // - If the log is idle, writes an empty batch that records that the last write is durable.
+  // - Removes the segment files beyond the size budget once they are unused.
+  //
+  // Call it regularly: a member with a full log appends nothing, so no other call would notice that space was freed.
   void look_for_space();
-  // The log may exceed its budget by so much, until the next call.
+  // Allows the log to exceed its size budget by `bytes`, until the next call of this function.
   void allow_overflow(std::uint64_t bytes);
-  // The member joined or founded a cluster; later segment headers carry its id.
+  // Sets the cluster id that later segment headers carry. Call it when the member has joined or bootstrapped a cluster.
   void set_cluster(ClusterId cluster) { planner_.on_cluster(cluster); }
-  // Throws FatalError(usage) if the segments are too small for an entry with this payload.
+  // Throws FatalError(usage) if the segments are too small for an entry with `payload_bytes` of payload.
   void check_room_for(std::size_t payload_bytes) const;
 
-  // What check_segment_file() takes, on any thread.
+  // Returns a description of each segment file, which the scrub can pass to check_segment_file() on any thread.
   [[nodiscard]] std::vector<SegmentFileUse> uses() const;
-  // Ignored if that use has ended meanwhile, because the check may have read the next one.
+  // Reports damage that the scrub found in a segment. The report is ignored if the segment has been released or its
+  // file reused since `use` was taken, because the scrub may then have read newer data.
   void on_damage(const SegmentFileUse& use, const SegmentDamage& damage);
-  // As LogPlanner::on_segment_damaged. It also looks whether other files are gone.
+  // Marks a segment file as damaged, like LogPlanner::on_segment_damaged. It also checks whether other segment files
+  // are missing.
   void on_damage(Slot slot, const std::string& sentence, std::optional<ByteRange> range = std::nullopt);
 
-  // Ask before proposing, and before accepting entries from a leader.
+  // Returns whether the log lacks room for `bytes` more of payload. Check this before proposing, and before accepting
+  // entries from a leader.
   [[nodiscard]] bool is_full(std::size_t bytes = 0) const { return is_volume_short_ || planner_.is_full(bytes); }
-  // What the leader is told. Writes that are under way when this has run out still fit, or go into reserve_bytes().
+  // Returns the free log space that this member reports to the leader. Entries that are already in flight when it
+  // reaches zero still fit, if necessary into reserve_bytes().
   [[nodiscard]] std::uint64_t room_bytes() const { return std::min(volume_room_bytes_, planner_.certain_bytes()); }
   [[nodiscard]] std::uint64_t reserve_bytes() const { return is_volume_short_ ? 0 : planner_.reserve_bytes(); }
   [[nodiscard]] const LogPlanner& planner() const { return planner_; }
   [[nodiscard]] LogStats stats() const;
-  // Called with the duration of every write, submit to completion.
+  // Sets a callback that receives the latency of every write, measured from submission to completion.
   void on_write_latency(std::function<void(base::Duration)> observer) { write_observer_ = std::move(observer); }
 
  private:
@@ -181,7 +210,7 @@ class RaftLog {
   void seal_and_wait() noexcept;
   void watch_volume();
   void maybe_shrink();
-  // `error` is an errno, or 0.
+  // Marks the log as failed and throws FatalError(disk). `error` is an errno, or 0 if there is none.
   [[noreturn]] void fail(const std::string& what, int error);
   void check_not_failed() const;
 
@@ -194,7 +223,8 @@ class RaftLog {
   StrategyFsm strategy_fsm_;
   UringOptions uring_options_;
   std::unique_ptr<LogExecutor> executor_;
-  std::unique_ptr<LogExecutor> draining_executor_;  // after a switch of strategy, until its last completion
+  // The previous executor after a switch of the write strategy. It is kept until its last operation completes.
+  std::unique_ptr<LogExecutor> draining_executor_;
   SegmentGrower grower_;
 
   PlannerOutput output_;
@@ -204,15 +234,17 @@ class RaftLog {
   BatchRef reading_;
   AlignedBytes read_buffer_;
   bool read_in_flight_ = false;
-  std::vector<FinishedRead> early_reads_;  // answered without the disk
-  std::vector<UniqueFd> replaced_files_;   // open until the read in flight ends
+  std::vector<FinishedRead> early_reads_;  // The reads that finished without disk I/O and wait for the next poll().
+  // The descriptors of replaced segment files, which stay open until the read in flight completes.
+  std::vector<UniqueFd> replaced_files_;
   base::Duration seal_after_;
   base::Duration appended_at_{0};
   base::Duration growth_retry_interval_;
   base::Duration growth_retry_at_{0};
-  bool needs_space_ = false;  // to overwrite a block: a copy-on-write file system
+  bool needs_space_ = false;  // Whether overwriting a block needs new disk space, as on a copy-on-write file system.
   std::uint64_t volume_room_bytes_ = UINT64_MAX;
-  bool is_volume_short_ = false;  // then the room that is left is for terms, votes and no-ops
+  // Whether the volume is so full that the remaining space is kept for terms, votes and no-op entries.
+  bool is_volume_short_ = false;
   std::string failure_;
   LogStats stats_;
   std::function<void(base::Duration)> write_observer_;
@@ -221,7 +253,9 @@ class RaftLog {
 struct OpenedLog {
   std::unique_ptr<RaftLog> log;
   RecoveredLog recovered;
-  std::string mended;  // damage to files that were needed no more, a sentence without a full stop; empty: none
+  // Describes damage that open() found in segment files that the log no longer needed, as a sentence without a full
+  // stop. It is empty if there was no such damage.
+  std::string mended;
 };
 
 }  // namespace whitewater::log

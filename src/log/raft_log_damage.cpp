@@ -1,5 +1,5 @@
-// Damage to the files of a running RaftLog: findings come in, the planner decides, and new files take the old ones'
-// places.
+// This file handles damage to the segment files of a running RaftLog. It passes reports of damage to the planner, and
+// installs the new files that replace the damaged ones.
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -34,7 +34,8 @@ void RaftLog::on_damage(Slot slot, const std::string& sentence, std::optional<By
   run_planner();
 }
 
-// Files are seldom deleted alone. The free ones come first in uses(), so the log does not move on into a deleted file.
+// Marks `slot` as damaged and checks whether the other segment files still exist, because files are seldom deleted one
+// at a time. uses() lists the free files first, so they are marked before the log can move on into a deleted one.
 void RaftLog::note_damage(Slot slot, const SegmentDamage& damage) {
   WW_ASSERT(slot < files_.slot_count());
   if (!planner_.is_damaged(slot)) {
@@ -62,7 +63,8 @@ void RaftLog::adopt(Slot slot, UniqueFd file) {
     sink_.info("log", "a damaged segment file was made anew", {{"path", files_.path(slot)}});
   UniqueFd old = files_.set(slot, std::move(file));
   if (!old.is_open()) return;
-  // An idle writer thread may keep the old file open, and with it its space. A file that was only moved stays whole.
+  // Truncate the old file to free its space, because an idle writer thread may keep it open. A file that was moved
+  // rather than deleted is left intact.
   struct stat status{};
   if (executor_->strategy() == Strategy::buffered && ::fstat(old.get(), &status) == 0 && status.st_nlink == 0) {
     [[maybe_unused]] const int ignored = ::ftruncate(old.get(), 0);

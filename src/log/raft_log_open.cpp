@@ -1,4 +1,4 @@
-// Opening a RaftLog: files, recovery, and which strategy writes.
+// This file opens a RaftLog: it opens the segment files, runs recovery and chooses the write strategy.
 #include <sys/eventfd.h>
 
 #include <algorithm>
@@ -40,7 +40,7 @@ std::string sentence_of(const RecoveryRefusal& refusal, const SegmentFiles& file
     case RefusalKind::corrupt:
       break;
   }
-  // A lost file is the cause of what recovery has missed.
+  // If a segment file is missing or unusable, report that file, because it is the root cause of the failed recovery.
   if (!files.flaws().empty()) {
     const auto named = std::find_if(files.flaws().begin(), files.flaws().end(),
                                     [&](const FileFlaw& flaw) { return flaw.slot == refusal.slot; });
@@ -55,14 +55,16 @@ std::string sentence_of(const RecoveryRefusal& refusal, const SegmentFiles& file
 PlannerLimits limits_of(const LogOptions& options, const SegmentFiles& files) {
   PlannerLimits limits;
   limits.segment_bytes = files.segment_bytes();
-  // Segments within the budget are reused and never deleted, so on a small volume the log takes at most half: the rest is the store's.
+  // Limit the log to half of the volume, and leave the rest to the store. This matters because segment files within the
+  // budget are reused and never deleted.
   const std::uint64_t budget_bytes = std::min(options.budget_bytes, volume_space(options.dir).total_bytes / 2);
   const std::uint64_t segments = budget_bytes / files.segment_bytes();
   limits.segments_max = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(segments, 2, segment_files_max));
   return limits;
 }
 
-// The segment files. Logs now and then how far recovery is, because operators delete a pod that seems to hang.
+// Wraps the segment files and periodically logs the progress of recovery, because operators tend to delete a pod that
+// seems to hang.
 class TellingImage final : public LogImage {
  public:
   TellingImage(LogImage& files, base::LogSink& sink) : files_(files), sink_(sink) {}
@@ -88,7 +90,8 @@ class TellingImage final : public LogImage {
   std::uint64_t read_bytes_ = 0;
 };
 
-// Changes nothing, and throws unless the result is a log.
+// Runs recovery without changing any file. Throws if the log cannot be recovered, so the returned result always holds a
+// RecoveredLog.
 SpareRecovery recover_files(SegmentFiles& files, const LogOptions& options, base::LogSink& sink) {
   std::vector<Slot> lost;
   for (const FileFlaw& flaw : files.flaws()) lost.push_back(flaw.slot);
@@ -127,7 +130,7 @@ OpenedLog RaftLog::open(const LogOptions& options, base::LogSink& sink) {
               {{"files", found.damaged.size()}});
     std::copy_if(found.damaged.begin(), found.damaged.end(), std::back_inserter(to_remake),
                  [&](Slot slot) { return !files.remake(slot); });
-    // A new log begins in its first slot at once.
+    // A new log starts writing to its first file immediately, so it cannot wait until the files are recreated later.
     if (recovered.is_fresh && !to_remake.empty()) {
       throw FatalError(ExitCode::data_directory,
                        "cannot make " + files.path(to_remake.front()) + " anew. Free space on the volume");
@@ -140,7 +143,8 @@ OpenedLog RaftLog::open(const LogOptions& options, base::LogSink& sink) {
 
   opened.log.reset(
       new RaftLog(options, sink, std::move(completion_fd), std::move(files), recovered, incarnation, log_id));
-  // The grower tries again what a full volume has refused.
+  // These files could not be recreated because the volume is full. Mark them as damaged, so that the SegmentGrower
+  // retries.
   for (const Slot slot : to_remake) opened.log->planner_.on_segment_damaged(slot);
   opened.log->choose_strategy(options, recovered);
   opened.log->run_planner();
@@ -195,8 +199,9 @@ void RaftLog::start_executor(Strategy strategy) {
   WW_ASSERT(executor_ != nullptr);
 }
 
-// Which strategy is faster depends on the device, so it is measured. With a write cache and no FUA an asynchronous
-// DSYNC write completes on a kernel worker; elsewhere it completes in line and needs the least CPU.
+// Chooses how the log is written. The strategies are measured, because the device determines which is faster. On a
+// device with a write cache and no FUA (force unit access), an asynchronous DSYNC write completes on a kernel worker
+// thread. On other devices it completes inline and needs the least CPU.
 void RaftLog::choose_strategy(const LogOptions& options, const RecoveredLog& log) {
   std::string refusal;
   if (!options.direct_io || options.strategy == Strategy::buffered) {
@@ -230,7 +235,8 @@ void RaftLog::choose_strategy(const LogOptions& options, const RecoveredLog& log
   const auto uring = stats_.probe_uring_p50;
   const auto thread = stats_.probe_thread_p50;
   stats_.reason = "probe: uring " + describe_median(uring) + ", thread " + describe_median(thread);
-  // Members that start together disturb each other's probes. So a probe that speaks for threads only asks for an early trial.
+  // Start with io_uring even if the probe favours threads, because members that start together disturb each other's
+  // probes. Such a result only makes StrategyFsm try threads sooner.
   const bool is_doubtful = uring.count() == 0 || (thread.count() != 0 && is_clearly_faster(thread, uring));
   strategy_fsm_.on_start(is_doubtful ? base::Duration(0) : uring);
 }
@@ -255,7 +261,7 @@ bool RaftLog::probe_strategies(LogExecutor& thread_executor, Slot spare) {
   return true;
 }
 
-// A segment file without live entries.
+// Returns an undamaged segment file that holds no live entries, or nullopt if there is none.
 std::optional<Slot> RaftLog::spare_slot(const RecoveredLog& log) const {
   for (Slot slot = files_.slot_count(); slot-- > 0;) {
     const bool is_live =

@@ -1,6 +1,8 @@
-// The order of steps: read every segment header; follow the links from the newest segment back to the oldest; read
-// batches forward while each continues the one before; then look behind the end for proof that more had been
-// acknowledged.
+// Recovery has these steps:
+// 1. Read every segment header.
+// 2. Follow the links from the newest segment back to the oldest.
+// 3. Read the batches forward, as long as each continues the previous one.
+// 4. Search the data after that end for proof that more batches had been acknowledged.
 #include "log/recovery.hpp"
 
 #include <algorithm>
@@ -16,16 +18,17 @@
 namespace whitewater::log {
 namespace {
 
-// Reads ahead in large pieces, since batches and blocks are mostly asked for in order.
+// A read buffer over the segment files. It reads ahead in large chunks, because recovery reads mostly in order.
 class Window {
  public:
   explicit Window(LogImage& image) : image_(image) {}
 
-  // Both are empty after an error, which `failure` tells.
+  // Returns the requested bytes and reads ahead. After a read error, view() and peek() return an empty view, and
+  // failure() returns the error.
   std::string_view view(Slot slot, std::uint32_t offset, std::uint32_t size) {
     return get(slot, offset, size, recovery_read_bytes);
   }
-  // For a single block here and there.
+  // Returns a single block without reading ahead.
   std::string_view peek(Slot slot, std::uint32_t offset) { return get(slot, offset, block_bytes, block_bytes); }
 
   [[nodiscard]] const std::optional<RecoveryRefusal>& failure() const { return failure_; }
@@ -89,7 +92,7 @@ class Recovery {
   bool corrupt(Slot slot, std::uint32_t offset, std::string reason) {
     return refuse(RefusalKind::corrupt, slot, offset, std::move(reason));
   }
-  // Refuses with the device's error, which the window has kept.
+  // Fails the recovery with the read error that window_ has recorded.
   bool unreadable() { return refuse(RefusalKind::unreadable, 0, 0, {}); }
 
   bool read_heads();
@@ -124,8 +127,9 @@ class Recovery {
   std::map<std::uint64_t, Slot> by_sequence_;
   std::set<Slot> visited_;
   std::uint64_t first_live_ = 0;
-  std::uint64_t incarnation_ = 0;      // of the batch or header read last: it never falls
-  std::uint64_t incarnation_max_ = 0;  // ever seen
+  // The incarnation in the batch or segment header that was read last. It never decreases along the log.
+  std::uint64_t incarnation_ = 0;
+  std::uint64_t incarnation_max_ = 0;  // The highest incarnation seen anywhere in the files.
   std::uint64_t segment_sequence_max_ = 0;
   std::size_t kept_bytes_ = 0;
 };
@@ -182,8 +186,8 @@ bool Recovery::check_identity(Slot slot, const SegmentHeader& header) {
   return true;
 }
 
-// No batch is written before the header of its segment is durable. So when no header is readable, a log without data
-// behind the header blocks was never used, and any data means that acknowledged entries may be lost.
+// Handles the case that no segment header is readable. A batch is written only after its segment's header is durable.
+// So the log is new if no file has data after its header block, and otherwise acknowledged entries may be lost.
 bool Recovery::check_no_header_at_all() {
   for (Slot slot = 0; slot < image_.slot_count(); ++slot) {
     const auto block = window_.peek(slot, block_bytes);
@@ -194,9 +198,9 @@ bool Recovery::check_no_header_at_all() {
   return true;
 }
 
-// The segments from the oldest needed one to the newest, found backwards by `prev_sequence`. Segments that an earlier
-// recovery left behind a hole are not on this path once a newer one was begun; before that the forward scan does not
-// reach them.
+// Returns the segments from the oldest needed one to the newest, found by following `prev_sequence` backwards. An
+// earlier recovery may have abandoned segments that came after a missing batch. They drop off this path once a newer
+// segment is started, and until then the forward scan does not reach them.
 std::vector<Slot> Recovery::path_to_newest() const {
   std::vector<Slot> path;
   auto at = std::prev(by_sequence_.end());
@@ -249,8 +253,8 @@ std::optional<Slot> Recovery::successor() const {
   return std::nullopt;
 }
 
-// Reads the batch at the tail if it continues the log. Anything else is the end of this segment, until
-// look_for_proof().
+// Reads and applies the next batch if it continues the log. Anything else is treated as the end of this segment;
+// look_for_proof() later checks whether it is damage.
 Recovery::Step Recovery::step() {
   const RecoveredSegment segment = log_.live.back();
   const std::uint32_t offset = log_.tail_offset_bytes;
@@ -295,8 +299,8 @@ void Recovery::move_behind(const BatchHeader& header) {
   ++log_.batches;
 }
 
-// The checksums are right, so content that does not fit was written wrongly. Refuse it instead of dropping it like a
-// torn write.
+// Applies the records of a batch whose checksums are correct. Inconsistent content must therefore have been written
+// that way, so recovery fails instead of dropping the batch like a torn write.
 bool Recovery::apply(const BatchHeader& header, std::string_view batch) {
   const Slot slot = log_.live.back().slot;
   const auto payload = batch.substr(sizeof header, header.payload_bytes);
@@ -384,8 +388,9 @@ void Recovery::drop_kept_from(Index from) {
   }
 }
 
-// Everything behind the end is either unreachable leftovers or damage. A batch or header that says "durable up to n"
-// with n at or behind the end proves that a batch which is not there was acknowledged.
+// Checks whether the data after the recovered end of the log is only stale leftovers, or shows damage. A batch or
+// segment header whose `durable_upto` reaches the first missing batch proves that this batch was acknowledged, and
+// recovery then fails.
 bool Recovery::look_for_proof() {
   if (!look_in(log_.live.back().slot, log_.tail_offset_bytes)) return false;
   for (Slot slot = 0; slot < image_.slot_count(); ++slot) {
@@ -398,13 +403,15 @@ bool Recovery::look_for_proof() {
                          std::to_string(slot) + " proves that it was acknowledged");
     }
     if (image_.segment_bytes() < 2 * block_bytes) continue;
-    // If the first batch is of a later use of the slot than the header, the header of that use was lost.
+    // If the file's first batch has a higher segment sequence number than its header, the file was reused and its new
+    // header was lost.
     const auto block = window_.peek(slot, block_bytes);
     if (block.empty()) return unreadable();
     BatchHeader first;
     const bool has_batch = check_batch_header(block, log_.log_id, first) == HeaderCheck::valid;
     const bool lost_its_header = has_batch && first.segment_sequence > head.header.sequence;
-    // Where the log may have gone on in another segment, a file that begins with zeros may be that one.
+    // A file without a valid header must be searched if it has data. If the log may have continued in another segment,
+    // search it even if it starts with zeros.
     const bool may_hold_more = head.check != HeaderCheck::valid && (log_.may_end_segment || !is_blank(block));
     const bool is_suspect = is_newer || lost_its_header || may_hold_more;
     if (is_suspect && !look_in(slot, block_bytes)) return false;
@@ -422,7 +429,8 @@ bool Recovery::look_in(Slot slot, std::uint32_t from) {
     if (check == HeaderCheck::blank) continue;
     const bool is_here = check == HeaderCheck::valid && header.offset_bytes == offset;
     if (!is_here) {
-      // The first block of a torn batch. If its header is readable, the whole batch is counted below instead.
+      // An invalid block at the end of the log is the first block of a torn batch. If the batch's header is readable,
+      // its full length is counted below instead.
       if (is_tail && offset == log_.tail_offset_bytes) log_.torn_bytes += block_bytes;
       continue;
     }

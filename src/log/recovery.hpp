@@ -1,9 +1,11 @@
-// recover(): reads a log back after any stop. It returns a prefix of what was written that holds everything ever
-// reported durable, or refuses and names the place and the reason; it never guesses and changes nothing. Pure: the
-// bytes come through LogImage. Runs once, on the thread that opens the log, before the planner exists.
+// recover() reads the log back after a clean stop or a crash. It returns a prefix of what was written that includes
+// everything that was ever reported as durable. If it cannot, it fails with the location and the reason; it never
+// guesses and changes nothing. It reads only through LogImage, and runs once on the thread that opens the log, before
+// the planner exists.
 //
-// A batch that cannot be read is a torn tail when nothing later proves that it was acknowledged, and damage when a
-// later batch or segment header carries a `durable_upto` at or above its sequence. salvage.hpp reads what is left then.
+// An invalid batch counts as damage if a later batch or segment header has a `durable_upto` at or above its sequence
+// number, which proves that the batch was acknowledged. salvage.hpp can then read what is left. Without that proof, the
+// batch counts as a torn write at the end of the log.
 #pragma once
 
 #include <cstdint>
@@ -20,71 +22,77 @@ namespace whitewater::log {
 
 inline constexpr std::size_t recovery_read_bytes = 1U << 20;
 
-// The segment files as recovery sees them. Reads are block-aligned and inside the segment.
+// The interface through which recovery reads the segment files. Reads must be block-aligned and lie inside one segment.
 class LogImage {
  public:
   virtual ~LogImage() = default;
   [[nodiscard]] virtual Slot slot_count() const = 0;
   [[nodiscard]] virtual std::uint32_t segment_bytes() const = 0;
-  // The view is valid until the next call. An error means that the device could not read.
+  // Reads from the segment file `slot`. The returned view is valid until the next call. An error means that the device
+  // could not read the range.
   [[nodiscard]] virtual base::Result<std::string_view> read(Slot slot, std::uint32_t offset_bytes,
                                                             std::uint32_t size_bytes) = 0;
 };
 
 struct RecoveryOptions {
-  NodeId node;                             // the directory's; a segment of another is refused
-  ClusterId cluster;                       // zero: not known, not compared
-  Index keep_from;                         // entries from here on are kept in memory ...
-  std::size_t keep_bytes_max = 64U << 20;  // ... the newest of them up to this much payload
+  NodeId node;        // The node id of the data directory. Recovery rejects segments with a different node id.
+  ClusterId cluster;  // The expected cluster id. If it is zero, the segments' cluster id is not checked.
+  Index keep_from;    // Recovery keeps the entries from this index on in memory, up to `keep_bytes_max`.
+  // The size limit for the entries kept in memory. The newest entries are kept.
+  std::size_t keep_bytes_max = 64U << 20;
 };
 
-// One segment that holds live batches.
+// A recovered segment whose batches the log still needs.
 struct RecoveredSegment {
   Slot slot = 0;
   std::uint64_t sequence = 0;
   Index max_index;
-  std::uint64_t last_sequence = 0;  // of its last batch; zero when it has none
-  std::uint32_t end_bytes = 0;      // behind its last batch
+  std::uint64_t last_sequence = 0;  // The sequence number of the segment's last batch, or zero if it has none.
+  std::uint32_t end_bytes = 0;      // The offset just after the segment's last batch.
 };
 
 struct RecoveredLog {
-  bool is_fresh = true;  // nothing was ever written
+  bool is_fresh = true;  // Whether the log is new, which means that nothing was ever written to it.
   std::uint64_t log_id = 0;
   core::HardState hard_state;
-  Index first_index{1};  // of the oldest entry; last_index + 1 when there is none
+  Index first_index{1};  // The index of the oldest entry, or last_index + 1 if there is none.
   Index last_index;
-  TermRuns terms;                   // from first_index - 1 (zero there: not known) to last_index
-  BatchIndex index;                 // where each entry lies
-  std::deque<core::Entry> entries;  // the newest entries, as RecoveryOptions asked
+  // The terms of the entries from first_index - 1 to last_index. The term at first_index - 1 is zero if it is unknown.
+  TermRuns terms;
+  BatchIndex index;  // The location of each entry on disk.
+  // The newest entries, as requested by RecoveryOptions::keep_from and keep_bytes_max.
+  std::deque<core::Entry> entries;
 
-  // Where and how the planner continues.
-  std::vector<RecoveredSegment> live;  // oldest first
+  // The following fields are the state from which the planner continues to write.
+  std::vector<RecoveredSegment> live;  // The segments that are still needed, oldest first.
   std::uint32_t tail_offset_bytes = 0;
   std::uint64_t next_sequence = 1;
   std::uint32_t chain = 0;
   std::uint64_t next_segment_sequence = 1;
-  Incarnation next_incarnation{1};  // greater than any that ever wrote here
-  bool may_end_segment = true;      // the next batch may have gone to another segment: a lost file could have held it
+  Incarnation next_incarnation{1};  // An incarnation greater than that of any process that ever wrote to this log.
+  // Whether the next batch may have been written to another segment. If so, a lost segment file could have held it.
+  bool may_end_segment = true;
 
-  // For the operator.
+  // The following fields are statistics that are logged for the operator.
   std::uint64_t batches = 0;
-  std::uint64_t torn_bytes = 0;  // of batches that were under way at the stop and are dropped
+  // The size of the batches that were in flight when the process stopped, and that recovery dropped.
+  std::uint64_t torn_bytes = 0;
   std::uint64_t scanned_bytes = 0;
 };
 
 enum class RefusalKind : std::uint8_t {
-  corrupt = 1,    // acknowledged data is damaged or missing
-  newer_format,   // written by a newer version
-  other_member,   // segments carry another node's id
-  other_cluster,  // segments carry another cluster's id
-  unreadable,     // the device returned an error
+  corrupt = 1,    // Acknowledged data is damaged or missing.
+  newer_format,   // A newer version wrote the log.
+  other_member,   // The segments carry another node's id.
+  other_cluster,  // The segments carry another cluster's id.
+  unreadable,     // The device returned a read error.
 };
 
 struct RecoveryRefusal {
   RefusalKind kind = RefusalKind::corrupt;
   Slot slot = 0;
   std::uint32_t offset_bytes = 0;
-  std::string reason;  // a sentence without a full stop
+  std::string reason;  // The reason for the failure, as a sentence without a full stop.
 };
 
 using RecoveryResult = std::variant<RecoveredLog, RecoveryRefusal>;

@@ -29,7 +29,7 @@ void merge_pieces(std::vector<SalvagedPiece> pieces, SalvagedLog& log) {
       piece.prev_term = piece.term;
       span.last = piece.batch.last;
     } else {
-      // One leader wrote the entries on both sides of the gap, and so those in it.
+      // The entries on both sides of the gap have the same term, so the missing entries in between have that term too.
       if (is_same_term) piece.prev_term = piece.term;
       log.spans.push_back({piece.batch.first, piece.batch.last, piece.term, piece.prev_term});
     }

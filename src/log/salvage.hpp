@@ -1,7 +1,9 @@
-// salvage(): what is left of a log that recover() refuses as corrupt or unreadable. It reads every block, finds every
-// whole batch wherever it lies, and says where the log ended and with which vote, if that can be proven. Pure: the bytes
-// come through LogImage, and a block that cannot be read counts as damaged. Any thread. It changes nothing, and does
-// not say which entries belong to the log: the caller follows the terms back from the end.
+// salvage() extracts what is left of a log that recover() rejects as corrupt or unreadable. It reads every block and
+// finds every intact batch, wherever it lies. If it can prove them, it also returns the end of the log and the hard
+// state. It does not decide which entries belong to the log: the caller does that by following the terms back from the
+// end.
+//
+// It reads only through LogImage, changes nothing, and may run on any thread. An unreadable block counts as damaged.
 #pragma once
 
 #include <cstdint>
@@ -13,42 +15,51 @@
 
 namespace whitewater::log {
 
-// The entries [batch.first, batch.last] are of this term and lie in this batch.
+// A range of salvaged entries, [batch.first, batch.last], that have the same term and lie in the same batch.
 struct SalvagedPiece {
   Term term;
-  Term prev_term;  // as in EntrySpan
+  Term prev_term;  // The term of entry batch.first - 1, or zero if it is unknown.
   BatchRef batch;
-  std::uint32_t found_at_bytes = 0;  // differs from the batch's own offset after a misdirected write
+  // The offset at which the batch was found. After a misdirected write, it differs from the offset in the batch's
+  // header.
+  std::uint32_t found_at_bytes = 0;
 };
 
 struct SalvagedLog {
-  // Zero if no segment header is readable. The rest may be known even then.
+  // `node` and `cluster` are zero if no segment header is readable. The other fields may be valid even then.
   NodeId node;
   ClusterId cluster;
-  std::uint64_t log_id = 0;         // without a header: one that fits the batches, or zero
-  Incarnation next_incarnation{1};  // greater than any that is found
+  // The log's id. If no segment header is readable, it is an id that matches the batch checksums, or zero if none was
+  // found.
+  std::uint64_t log_id = 0;
+  Incarnation next_incarnation{1};  // An incarnation greater than any that was found in the files.
 
-  std::optional<core::HardState> hard_state;  // nothing: the vote and the end cannot be proven
-  Index last_index;                           // where the log ended; valid with hard_state
-  Term last_term;                             // zero: not known
+  // The last term and vote, or nullopt if they and the end of the log cannot be proven.
+  std::optional<core::HardState> hard_state;
+  Index last_index;  // The index of the log's last entry. It is valid only if `hard_state` is set.
+  Term last_term;    // The term of the entry at `last_index`, or zero if it is unknown.
 
-  // Every whole entry, also superseded and released ones and those of a torn tail. Maximal, by term and then by index.
+  // All intact entries, including truncated and released ones and those of a torn last write. Each span is as long as
+  // possible, and the spans are sorted by term and then by index.
   std::vector<EntrySpan> spans;
 
-  std::vector<SalvagedPiece> pieces;  // where they lie, in the same order and without overlap
-  std::vector<Slot> idle_slots;       // that take no part in the proof of the end
+  // The disk locations of the entries in `spans`, in the same order and without overlap.
+  std::vector<SalvagedPiece> pieces;
+  std::vector<Slot> idle_slots;  // The segment files that are not needed to prove where the log ends.
 };
 
 [[nodiscard]] SalvagedLog salvage(LogImage& image);
 
-// The entries of this term from `first` on, up to `last`, the first gap or `bytes_max`; at least one if it is whole.
+// Reads the salvaged entries of `term` from index `first` on. It stops after `last`, at the first gap or at
+// `bytes_max`, but returns at least one entry if the entry at `first` is intact.
 [[nodiscard]] std::vector<core::Entry> read_salvaged(LogImage& image, const SalvagedLog& log, Index first, Index last,
                                                      Term term, std::size_t bytes_max);
 
-// A file that is cut to this size still tells what it was used for.
+// A segment file that is truncated to this size keeps its header and its first batch header, which show what the file
+// was used for.
 inline constexpr std::uint32_t spare_slot_kept_bytes = 8192;
-// The slots whose files may be cut to spare_slot_kept_bytes: another salvage then finds the same end, the same vote and
-// the same entries above `upto`. None if the vote is not proven.
+// Returns the segment files that may be truncated to spare_slot_kept_bytes. A later salvage() still finds the same end
+// of the log, the same vote and the same entries above `upto`. Returns no files if the vote is not proven.
 [[nodiscard]] std::vector<Slot> spare_slots(const SalvagedLog& log, Index upto);
 
 }  // namespace whitewater::log

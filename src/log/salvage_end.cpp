@@ -1,9 +1,10 @@
-// Where a damaged log ended. The steps:
-// 1. Start at the newest point that its own run has vouched for. No recovery has dropped that one.
-// 2. Follow whole batches along the chain, as a recovery would. What comes then is a torn tail or damage.
-// 3. If something behind that was vouched for, or the vote is not known there, go on behind the hole. Only the newest
-//    run's batches and headers count for that: those of earlier runs were dropped.
-// 4. The end holds only if no unreadable block could hide a later one.
+// This file determines where a damaged log ended. A "run" is one incarnation of the process, and a batch is "vouched
+// for" if a later header's `durable_upto` covers it. The steps are:
+// 1. Start at the newest position that its own run has vouched for. No recovery can have dropped that position.
+// 2. Follow the intact batches along the checksum chain, as recovery would. What follows is a torn write or damage.
+// 3. If a later batch was vouched for, or the vote is unknown at this position, skip the gap and continue. Only batches
+//    and headers of the newest run count here, because recovery has dropped those of earlier runs.
+// 4. Accept the end only if no unreadable block could hide a later batch.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -17,7 +18,7 @@ bool is_unreadable(const SeenSlot& slot, std::uint32_t offset) {
                      [offset](const ByteRange& range) { return range.begin <= offset && offset < range.end; });
 }
 
-// Where the batch after a point would have been written.
+// The location at which the log would have written its next batch after a given ChainPoint.
 struct NextPlace {
   std::uint64_t segment_sequence = 0;
   std::uint32_t offset_bytes = 0;
@@ -30,7 +31,8 @@ class EndProof {
 
   std::optional<ProvenEnd> run() {
     const std::uint64_t vouched = seen_.runs.rbegin()->second.vouched_max;
-    // A run begins with all that earlier ones have made durable.
+    // Each run of the process starts with everything that earlier runs made durable. So give up if an earlier run
+    // recorded a higher durable position than the newest run.
     const auto is_ahead = [vouched](const auto& run) { return run.second.vouched_max > vouched; };
     if (std::any_of(seen_.runs.begin(), seen_.runs.end(), is_ahead)) return std::nullopt;
 
@@ -70,7 +72,8 @@ class EndProof {
                                 [sequence](const SeenBatch& batch) { return batch.point.sequence < sequence; });
   }
 
-  // A later run that vouches for less began before this batch.
+  // Returns whether a recovery dropped this batch. That is the case if a later run of the process wrote a
+  // `durable_upto` below the batch's sequence number, because that run then started before this batch.
   [[nodiscard]] bool was_dropped(const SeenBatch& batch) const {
     return std::any_of(seen_.runs.upper_bound(batch.incarnation), seen_.runs.end(),
                        [&](const auto& run) { return run.second.vouched_min < batch.point.sequence; });
@@ -86,7 +89,8 @@ class EndProof {
     return found;
   }
 
-  // The first point from this sequence on that a whole batch or a segment header of the newest run describes.
+  // Returns the first position at or after `sequence` for which the newest run of the process left an intact batch or a
+  // segment header.
   [[nodiscard]] std::optional<ChainPoint> point_behind(std::uint64_t sequence) const {
     const auto batch = std::find_if(batches_from(sequence), seen_.batches.end(),
                                     [&](const SeenBatch& b) { return b.is_whole && b.incarnation == newest_run_; });
@@ -97,7 +101,8 @@ class EndProof {
     return header == seen_.headers.end() ? batch->point : std::min(batch->point, header->first);
   }
 
-  // Also notes how far back the chain is needed, for the vote and for the last entry.
+  // Returns the hard state at `point`, following the batch chain backwards if necessary. It also records in
+  // oldest_used_ how far back the chain is needed to know the vote and the last entry.
   std::optional<core::HardState> hard_state_at(ChainPoint point) {
     std::optional<core::HardState> state;
     for (bool knows_last = false; !state || !knows_last;) {
@@ -121,7 +126,7 @@ class EndProof {
     return {batch->segment_sequence, batch->end_bytes, batch->may_end_segment};
   }
 
-  // Whether the newest run has written anything behind the end.
+  // Returns whether the newest run of the process wrote anything after the position `end`.
   [[nodiscard]] bool has_tail(ChainPoint end) const {
     return point_behind(end.sequence + 1) ||
            std::any_of(batches_from(end.sequence + 1), seen_.batches.end(),
@@ -132,13 +137,14 @@ class EndProof {
     return std::any_of(seen_.slots.begin(), seen_.slots.end(), [](const SeenSlot& s) { return !s.unreadable.empty(); });
   }
 
-  // It was never used, or last before the segment in which the log ends.
+  // Returns whether the segment file was never used, or was last used before the segment in which the log ends.
   [[nodiscard]] static bool is_past(const SeenSlot& slot, const NextPlace& next) {
     if (slot.header_sequence == 0) return slot.begins_blank && slot.segment_sequence == 0;
     return slot.segment_sequence < next.segment_sequence;
   }
 
-  // A tail counts as torn only if all that could vouch for it can be read.
+  // Returns whether an unreadable block could hide a later part of the log. Data after the end counts as a torn write
+  // only if every block that could prove it durable is readable.
   [[nodiscard]] bool may_hide_more(const NextPlace& next, bool has_tail) const {
     const auto is_own = [&](const SeenSlot& slot) { return slot.header_sequence == next.segment_sequence; };
     const bool is_slot_known = std::any_of(seen_.slots.begin(), seen_.slots.end(), is_own);
@@ -162,7 +168,7 @@ class EndProof {
 
   const Survey& seen_;
   const std::uint64_t newest_run_;
-  std::uint64_t oldest_used_ = 0;  // the lowest sequence that the proof rests on
+  std::uint64_t oldest_used_ = 0;  // The lowest batch sequence number on which the proof of the log's end depends.
 };
 
 }  // namespace

@@ -17,7 +17,7 @@ class Surveyor {
     seen_.slots.resize(image_.slot_count());
     if (!read_headers() && !guess_log_id()) return {};
     for (Slot slot = 0; slot < image_.slot_count(); ++slot) read_slot(slot);
-    // Of a batch that lies in two places, the whole one stays.
+    // Remove duplicates. If a batch was found in two places, keep the intact copy.
     auto& batches = seen_.batches;
     std::sort(batches.begin(), batches.end(), [](const SeenBatch& a, const SeenBatch& b) {
       return a.point != b.point ? a.point < b.point : a.is_whole && !b.is_whole;
@@ -42,10 +42,13 @@ class Surveyor {
 
   LogImage& image_;
   Survey seen_;
-  std::vector<std::pair<std::size_t, ChainPoint>> unlinked_;  // pieces whose batch restates nothing, and its parent
+  // The pieces whose batch does not record the term of the preceding entry. Each pair holds an index into seen_.pieces
+  // and the position before that batch.
+  std::vector<std::pair<std::size_t, ChainPoint>> unlinked_;
 };
 
-// A header in the wrong file is still a true statement about the log.
+// Records all intact segment headers, and returns whether there are any. A header that was written to the wrong file is
+// used too, because its content is still true.
 bool Surveyor::read_headers() {
   std::vector<std::pair<Slot, SegmentHeader>> found;
   std::map<std::uint64_t, std::uint32_t> count_by_id;
@@ -71,8 +74,9 @@ bool Surveyor::read_headers() {
   return !found.empty();
 }
 
-// A young log has only one header. The first two batches of a segment tell the seed of their checksums instead. No
-// other place is trusted with that, because it could lie inside a client's value.
+// Derives the log id from batch checksums if no segment header is readable, which can easily happen to a young log with
+// only one header. Only the first two batches of a segment are used, because any other block could be part of a
+// client's value.
 bool Surveyor::guess_log_id() {
   for (Slot slot = 0; slot < image_.slot_count(); ++slot) {
     const auto block = image_.read(slot, block_bytes, block_bytes);
@@ -122,7 +126,7 @@ void Surveyor::note_run(std::uint64_t incarnation, std::uint64_t durable_upto) {
   run = {std::min(run.vouched_min, durable_upto), std::max(run.vouched_max, durable_upto)};
 }
 
-// True if the batch is whole.
+// Records a batch whose header is intact, and returns whether its records are intact too.
 bool Surveyor::note_batch(Slot slot, std::uint32_t offset, const BatchHeader& header, std::string_view batch) {
   note_run(header.incarnation, header.durable_upto);
   SeenSlot& place = seen_.slots[slot];
@@ -152,7 +156,8 @@ bool Surveyor::note_batch(Slot slot, std::uint32_t offset, const BatchHeader& he
   return seen.is_whole;
 }
 
-// False, and no piece is noted, if the records contradict each other or the header.
+// Decodes the batch's records into `seen`, and adds its entry ranges to seen_.pieces. Returns false, and adds no range,
+// if the records contradict each other or the header.
 bool Surveyor::read_records(const BatchHeader& header, std::string_view batch, SalvagedPiece place, SeenBatch& seen) {
   base::ByteReader reader(batch.substr(sizeof header, header.payload_bytes));
   std::vector<SalvagedPiece> pieces;

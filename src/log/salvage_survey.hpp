@@ -1,6 +1,7 @@
-// The inside of salvage(). survey() reads the segments and notes every intact header. The notes form a tree: a batch
-// leads from one point of the chain to the next, and a batch that a recovery has dropped begins a dead branch.
-// prove_end() finds the end of the living branch. Pure, any thread; about 150 bytes of memory for each batch.
+// This file has the internals of salvage(). survey() scans the segments and records every intact segment header and
+// batch header. The batches form a tree, because each links to its predecessor and a batch that a recovery dropped
+// starts a dead branch. prove_end() finds the end of the live branch. Both may run on any thread and do no I/O of their
+// own. They need about 150 bytes of memory per batch.
 #pragma once
 
 #include <compare>
@@ -14,39 +15,43 @@
 
 namespace whitewater::log {
 
-// The log as it was after the batch with this sequence and checksum.
+// A position in the log's chain of batches: the point just after the batch with this sequence number and header
+// checksum.
 struct ChainPoint {
   std::uint64_t sequence = 0;
   std::uint32_t crc = 0;
   auto operator<=>(const ChainPoint&) const = default;
 };
 
-// A batch whose header is intact.
+// What the salvage scan knows about a batch whose header is intact.
 struct SeenBatch {
   ChainPoint point;
   std::uint64_t incarnation = 0;
   std::uint64_t segment_sequence = 0;
   std::uint32_t prev_crc = 0;
   std::uint32_t end_bytes = 0;
-  core::HardState hard_state;  // after it
-  TermRun last;                // the log's last entry after it
+  core::HardState hard_state;  // The hard state after this batch. It is valid if `tells_hard_state` is set.
+  TermRun last;  // The index and term of the log's last entry after this batch. It is valid if `tells_last` is set.
   bool tells_hard_state = false;
   bool tells_last = false;
-  bool hides_records = false;  // it is not whole, and held more than entries
+  // Whether the batch is damaged and held records other than entries, such as a hard state or a truncation.
+  bool hides_records = false;
   bool is_whole = false;
   bool may_end_segment = true;
   [[nodiscard]] ChainPoint parent() const { return {point.sequence - 1, prev_crc}; }
 };
 
 struct SeenSlot {
-  std::uint64_t header_sequence = 0;   // zero: it has no intact header of its own
-  std::uint64_t segment_sequence = 0;  // the highest in that header and in its batches
-  std::uint64_t point_sequence = 0;    // the highest that anything in it speaks of
-  bool begins_blank = false;           // its first two blocks
-  std::vector<ByteRange> unreadable;   // in order
+  // The sequence number in the file's segment header, or zero if the file has no intact header that belongs to it.
+  std::uint64_t header_sequence = 0;
+  std::uint64_t segment_sequence = 0;  // The highest segment sequence number in the file's header and in its batches.
+  // The highest batch sequence number that the file's header or any of its batches refers to.
+  std::uint64_t point_sequence = 0;
+  bool begins_blank = false;          // Whether the file's first two blocks are all zeros.
+  std::vector<ByteRange> unreadable;  // The file's unreadable byte ranges, in ascending order.
 };
 
-// The lowest and the highest durable_upto that one run of the process has written.
+// The lowest and the highest `durable_upto` value that one run (incarnation) of the process wrote into its headers.
 struct SeenRun {
   std::uint64_t vouched_min = 0;
   std::uint64_t vouched_max = 0;
@@ -54,17 +59,20 @@ struct SeenRun {
 
 struct Survey {
   std::uint64_t log_id = 0;
-  bool is_understood = true;  // false: something intact is of another log, of a newer format, or makes no sense
-  std::multimap<ChainPoint, SegmentHeader> headers;  // by the point at which the segment begins
-  std::vector<SeenBatch> batches;                    // by point, each once
-  std::map<std::uint64_t, SeenRun> runs;             // by incarnation
+  // False if some intact data belongs to another log, has a newer format, or is inconsistent.
+  bool is_understood = true;
+  // The intact segment headers, keyed by the position in the batch chain at which each segment begins.
+  std::multimap<ChainPoint, SegmentHeader> headers;
+  std::vector<SeenBatch> batches;         // The batches that were found, sorted by `point` and without duplicates.
+  std::map<std::uint64_t, SeenRun> runs;  // The runs of the process that wrote to the log, keyed by incarnation.
   std::vector<SeenSlot> slots;
   std::vector<SalvagedPiece> pieces;
 
   [[nodiscard]] const SeenBatch* batch_at(ChainPoint point) const;
-  // The newest segment that begins there.
+  // Returns the header of the newest segment that begins at `point`, or nullptr if there is none.
   [[nodiscard]] const SegmentHeader* header_at(ChainPoint point) const;
-  // The log's last entry at this point, if the chain before it tells.
+  // Returns the index and term of the log's last entry at `point`, or nullopt if the preceding batches do not reveal
+  // it.
   [[nodiscard]] std::optional<TermRun> last_at(ChainPoint point) const;
 };
 

@@ -62,7 +62,8 @@ class SegmentWalk {
     const auto header = batch_at(begin);
     if (!header) {
       const bool is_unreadable = reader_.view(begin, block_bytes).empty();
-      // Where the batch ends is not known. A step that stops inside it reports the rest as further damage.
+      // The damaged batch's length is unknown, so search for the next valid batch header. If this step stops before it
+      // finds one, the next step reports the rest as further damage.
       offset_ += block_bytes;
       while (offset_ < stop_ && !batch_at(offset_)) offset_ += block_bytes;
       return report(begin, is_unreadable ? "the device cannot read a batch" : "a batch is damaged or missing");
@@ -71,7 +72,8 @@ class SegmentWalk {
     const auto batch = reader_.view(begin, header->length_bytes);
     if (batch.empty()) return report(begin, "the device cannot read a batch");
     if (!is_payload_intact(*header, batch)) return report(begin, "a batch is damaged");
-    // After a lost write the place may hold a whole batch that a recovery has dropped. It may be either of the two.
+    // Check the link to the next batch. If the disk lost a write, its location may still hold an intact older batch
+    // that a recovery dropped. Either of the two batches may be the stale one, so report both.
     const auto next = batch_at(offset_);
     if (!next || next->prev_crc == header->crc) return;
     offset_ += next->length_bytes;

@@ -1,6 +1,9 @@
-// check_segment(): one step of the scrub through one use of a segment. It verifies the header, and each durable batch's
-// checksums, place and link to the next one. Of a free segment it reads only the two blocks that a recovery reads.
-// Pure, any thread. What it says of a use that has ended meanwhile means nothing: the slot may hold the next one.
+// check_segment() performs one step of the scrub (the background integrity check) on one segment. It verifies the
+// segment header, and each durable batch's checksums, location and link to the next batch. In a free segment file it
+// reads only the two blocks that recovery reads.
+//
+// It reads only through LogImage and may run on any thread. Its result is meaningless if the segment was released in
+// the meantime, because the file may already hold a newer segment.
 #pragma once
 
 #include <cstdint>
@@ -13,19 +16,23 @@
 namespace whitewater::log {
 
 struct SegmentDamage {
-  std::optional<ByteRange> range;  // nothing: the file is to be replaced, and the log can still read what it has open
-  std::string sentence;            // what and where, without a full stop
+  // The damaged bytes. If it is nullopt, the file must be replaced, but the log can still read all data through its
+  // open descriptor.
+  std::optional<ByteRange> range;
+  std::string sentence;  // A description of the damage and its location, without a full stop.
 };
 
 struct SegmentCheck {
-  std::uint32_t next_offset_bytes = 0;  // behind what was checked, and behind the damage
-  bool is_done = false;                 // with this use
+  // The offset at which the next step continues, after the checked bytes and after any damage.
+  std::uint32_t next_offset_bytes = 0;
+  bool is_done = false;  // Whether the check of this segment is complete.
   std::uint64_t read_bytes = 0;
   std::optional<SegmentDamage> damage;
 };
 
-// `offset_bytes` is zero, or the last step's next offset for the same slot and sequence. A step ends after the first
-// damage, or with the batch that uses up the budget.
+// Checks the next part of a segment. `offset_bytes` is zero for the first step, and otherwise the previous step's
+// next_offset_bytes for the same slot and sequence number. A step stops after the first damage, or after the batch that
+// exhausts `budget_bytes`.
 [[nodiscard]] SegmentCheck check_segment(LogImage& image, std::uint64_t log_id, const SegmentUse& use,
                                          std::uint32_t offset_bytes, std::size_t budget_bytes);
 

@@ -20,7 +20,8 @@ class OneSegment final : public LogImage {
   [[nodiscard]] base::Result<std::string_view> read(Slot slot, std::uint32_t offset_bytes,
                                                     std::uint32_t size_bytes) override {
     WW_ASSERT(slot == file_.use.slot);
-    // The cache drops only folios that lie wholly in the range, so the range is the file. Dirty pages stay.
+    // Drop the entire file from the page cache, because the kernel drops only folios that lie completely within the
+    // given range. Dirty pages stay cached.
     if (!file_.direct_io) (void)::posix_fadvise(fd_, 0, 0, POSIX_FADV_DONTNEED);
     buffer_ = allocate_aligned(size_bytes);
     auto bytes = read_blocks(fd_, buffer_.get(), offset_bytes, size_bytes);
@@ -65,7 +66,7 @@ SegmentFileCheck check_segment_file(const SegmentFileUse& file, std::uint32_t of
   if (auto damage = check_segment_name(file)) return ended(file, std::move(damage), 0);
   const UniqueFd fd(::open(file.path.c_str(), O_RDONLY | O_CLOEXEC | (file.direct_io ? O_DIRECT : 0)));
   if (!fd.is_open()) return ended(file, std::nullopt, errno);
-  if (!file.direct_io) (void)::posix_fadvise(fd.get(), 0, 0, POSIX_FADV_RANDOM);  // no reading ahead
+  if (!file.direct_io) (void)::posix_fadvise(fd.get(), 0, 0, POSIX_FADV_RANDOM);  // Disable read-ahead.
   OneSegment image(file, fd.get());
   SegmentCheck check = check_segment(image, file.log_id, file.use, offset_bytes, budget_bytes);
   if (image.other_error() != 0) return ended(file, std::nullopt, image.other_error());

@@ -1,6 +1,6 @@
-// The scrub's side of a segment file: it opens the file by its name and reads past the page cache, so it sees what the
-// next start would see. It shares nothing with the RaftLog that gave out the use, and blocks: for a worker thread. Its
-// findings go back to RaftLog::on_damage, which knows whether they still count.
+// These functions check a segment file for the scrub (the background integrity check). They open the file by name and
+// bypass the page cache, so they see what the next start would see. They block and share no state with RaftLog, so they
+// are meant for a worker thread. The caller passes their findings to RaftLog::on_damage, which discards outdated ones.
 #pragma once
 
 #include <optional>
@@ -14,19 +14,22 @@ namespace whitewater::log {
 struct SegmentFileUse {
   SegmentUse use;
   std::string path;
-  FileId id;  // of the file that the log has open
+  FileId id;  // The device and inode of the file that the log has open.
   std::uint64_t log_id = 0;
   std::uint32_t segment_bytes = 0;
   bool direct_io = true;
 };
 
 struct SegmentFileCheck : SegmentCheck {
-  std::string obstacle;  // why the rest of this use was not checked, such as a lack of descriptors; that is no damage
+  // The reason why the rest of the segment could not be checked, such as a lack of file descriptors. This does not
+  // indicate damage.
+  std::string obstacle;
 };
 
-// Whether the file is missing, is another one than the log has open, or has another size. Reads no data.
+// Reports damage if the file is missing, is not the file that the log has open, or has the wrong size. It does not read
+// the file's data.
 [[nodiscard]] std::optional<SegmentDamage> check_segment_name(const SegmentFileUse& file);
-// That, and then one step of check_segment().
+// Runs check_segment_name(), and then one step of check_segment() on the file.
 [[nodiscard]] SegmentFileCheck check_segment_file(const SegmentFileUse& file, std::uint32_t offset_bytes,
                                                   std::size_t budget_bytes);
 

@@ -38,8 +38,8 @@ std::optional<Slot> slot_of(std::string_view name) {
 
 int open_flags(bool direct_io) { return O_RDWR | O_CLOEXEC | (direct_io ? O_DIRECT : 0); }
 
-// 0 or an errno. The zeros are written, not only allocated: the first write into an allocated extent costs a commit of
-// the file system's journal.
+// Fills the file with zeros and syncs it. Returns 0 or an errno. The zeros are really written, because the first write
+// into an extent that is only allocated costs a commit of the file system's journal.
 int fill(int fd, const ZeroFill& what) {
   const AlignedBytes zeros = allocate_aligned(fill_write_bytes);
   std::memset(zeros.get(), 0, fill_write_bytes);
@@ -92,18 +92,19 @@ void remove_segments(const std::string& dir, Slot first, Slot end, const std::fu
   const auto open_segment = [&](Slot slot) {
     return UniqueFd(::open(in_dir(dir, segment_name(slot)).c_str(), open_flags(false)));
   };
-  // The headers of these files count each other, so all of them are erased before the first file goes.
+  // Erase the headers of all these files before deleting any file. Each header's slot_count includes the other files,
+  // so a deleted file would otherwise look lost.
   const std::string zeros(block_bytes, '\0');
   for (Slot slot = first; slot < end; ++slot) {
     const UniqueFd file = open_segment(slot);
     if (should_stop() || ::pwrite(file.get(), zeros.data(), zeros.size(), 0) != block_bytes) return;
     if (::fdatasync(file.get()) != 0) return;
   }
-  // The last one goes first, so that the numbers never have a gap.
+  // Delete from the last file down, so that the file numbers never have a gap.
   for (Slot slot = end; slot-- > first && !should_stop();) {
     const UniqueFd file = open_segment(slot);
     if (::unlink(in_dir(dir, segment_name(slot)).c_str()) != 0 || base::sync_directory(dir) != 0) return;
-    // An idle writer thread may still have the file open, and would keep its space.
+    // Truncate the deleted file to free its space, because an idle writer thread may still have it open.
     [[maybe_unused]] const int ignored = ::ftruncate(file.get(), 0);
   }
 }
@@ -134,8 +135,8 @@ int make_log_directory(const std::string& dir) {
   return errno == EEXIST ? 0 : errno;
 }
 
-// Beside EIO: a medium error and a failed integrity check of the block layer, and what ext4 and XFS say of their own
-// damaged structures.
+// Besides EIO, these are the block layer's errors for a bad medium (ENODATA) and a failed integrity check (EILSEQ), and
+// the errors of ext4 and XFS for damaged metadata (EBADMSG, EUCLEAN).
 bool is_damage_error(int error) {
   return error == EIO || error == ENODATA || error == EILSEQ || error == EBADMSG || error == EUCLEAN;
 }
@@ -187,7 +188,7 @@ void SegmentFiles::open_file(Slot slot, bool is_writable) {
     files_[slot].error = error;
     return;
   }
-  // Syncs what an earlier run wrote: recovery must not rely on bytes that a power cut could still take away.
+  // Sync what an earlier run wrote, because recovery must not rely on data that a power failure could still undo.
   if (::fsync(file.get()) != 0 && is_writable) {
     const int error = errno;
     throw FatalError(ExitCode::disk,
@@ -199,8 +200,8 @@ void SegmentFiles::open_file(Slot slot, bool is_writable) {
   files_[slot] = {std::move(file), id_of(status), static_cast<std::uint64_t>(status.st_size), 0};
 }
 
-// Any file may be cut and the last ones may be missing. So the headers say how large and how many the files are.
-// Without a header the largest file does.
+// Determines the size and the number of the segment files from their headers, because any file may be truncated and the
+// last files may be missing. If no header is readable, the largest file determines the size.
 void SegmentFiles::learn_shape() {
   const AlignedBytes block = allocate_aligned(block_bytes);
   std::map<std::uint32_t, std::uint32_t> headers_by_size;
@@ -245,7 +246,8 @@ void SegmentFiles::complete(std::uint32_t segments) {
   if (handle == nullptr) refuse_dir("cannot list the log directory", dir_, errno);
   while (const dirent* item = ::readdir(handle)) {
     const std::string_view name = item->d_name;
-    if (name.ends_with(unfinished_suffix)) ::unlink(in_dir(dir_, name).c_str());  // half-made at an earlier stop
+    // Delete a file that an earlier run left partially created.
+    if (name.ends_with(unfinished_suffix)) ::unlink(in_dir(dir_, name).c_str());
   }
   ::closedir(handle);
   if (slot_count() >= segments) return;
@@ -270,7 +272,8 @@ UniqueFd SegmentFiles::set(Slot slot, UniqueFd file) {
   WW_ASSERT(file.is_open());
   if (slot == slot_count()) files_.emplace_back();
   struct stat status{};
-  (void)::fstat(file.get(), &status);  // if it fails, the next check takes the file for another one
+  // If fstat fails, the id stays zero, and the next check reports the file as replaced.
+  (void)::fstat(file.get(), &status);
   return std::exchange(files_[slot], {std::move(file), id_of(status), segment_bytes_, 0}).fd;
 }
 

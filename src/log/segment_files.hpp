@@ -1,7 +1,7 @@
-// SegmentFiles: the files of the log's directory, `segment-NNNNNN.wwlog` by slot number, all of one size and filled
-// with zeros before they get their name. Opened at start by RaftLog, which owns them; also the image that recovery
-// reads. Reads block. Files are made under another name and renamed when whole, so that one found under its own name is
-// complete.
+// SegmentFiles manages the files in the log's directory, which are named `segment-NNNNNN.wwlog` by slot number and all
+// have the same size. A new file is filled with zeros under a temporary name and then renamed, so a file with its final
+// name is complete. RaftLog opens and owns the files at startup, and recovery reads them through the LogImage
+// interface. Reads are blocking.
 #pragma once
 
 #include <sys/stat.h>
@@ -23,27 +23,30 @@ struct ZeroFill {
   Slot slot = 0;
   std::uint32_t segment_bytes = 0;
   bool direct_io = true;
-  std::uint64_t bytes_per_second = 0;                  // zero: as fast as the device takes it
-  const std::function<bool()>* should_stop = nullptr;  // asked between writes
+  std::uint64_t bytes_per_second = 0;  // The rate limit for writing the zeros. Zero means unlimited.
+  // If set, this callback is called between writes and cancels the fill by returning true.
+  const std::function<bool()>* should_stop = nullptr;
 };
-// Makes one segment file and returns it open: an errno in the error code when the disk refuses, and the half-made file
-// is gone again. Does not sync the directory.
+// Creates one zero-filled segment file and returns its open descriptor. On failure, it deletes the partial file and
+// returns the errno as an error code. It does not sync the directory.
 [[nodiscard]] base::Result<UniqueFd> make_segment(const ZeroFill& fill);
-// Removes the last files of a log, from `first` to before `end`. No other header may count them. After a crash or an error
-// some of them remain, as free segments.
+// Deletes the log's last segment files, the slots in [first, end). The headers of the remaining files must no longer
+// include them in their slot_count. After a crash or an error, some of the files remain as free segments.
 void remove_segments(const std::string& dir, Slot first, Slot end, const std::function<bool()>& should_stop);
-// The file's name, without its folder.
+// Returns the name of the slot's segment file, without the directory.
 [[nodiscard]] std::string segment_name(Slot slot);
-// Whether some segment is in this directory; false where there is no such directory.
+// Returns whether `dir` contains a segment file. Returns false if `dir` does not exist.
 [[nodiscard]] bool holds_segments(const std::string& dir);
 
-// The files that have a segment's name, by their numbers. Throws FatalError(data_directory), except for a missing folder.
+// Returns the paths of the segment files in `dir`, keyed by slot number, or an empty map if `dir` does not exist.
+// Throws FatalError(data_directory) on other errors.
 [[nodiscard]] std::map<Slot, std::string> list_segments(const std::string& dir);
-// Makes the folder durably, unless it exists. 0 or an errno.
+// Creates the directory durably, unless it already exists. Returns 0 or an errno.
 [[nodiscard]] int make_log_directory(const std::string& dir);
-// Whether this errno of a read speaks of the data, and not of the process or its rights.
+// Returns whether this errno from a read indicates damaged data, as opposed to a problem with the process or its
+// permissions.
 [[nodiscard]] bool is_damage_error(int error);
-// Reads all of it. A file that ends earlier gives EIO.
+// Reads exactly `size_bytes` into `to`. Fails with EIO if the file ends earlier.
 [[nodiscard]] base::Result<std::string_view> read_blocks(int fd, char* to, std::uint32_t offset_bytes,
                                                          std::uint32_t size_bytes);
 
@@ -54,33 +57,37 @@ struct FileId {
 };
 [[nodiscard]] inline FileId id_of(const struct stat& status) { return {status.st_dev, status.st_ino}; }
 
-// A file that is missing, cannot be opened or has the wrong size.
+// Describes a segment file that is missing, cannot be opened or has the wrong size.
 struct FileFlaw {
   Slot slot = 0;
-  std::string sentence;  // without a full stop
+  std::string sentence;  // A description of the problem, without a full stop.
   bool is_unreadable = false;
 };
 
 class SegmentFiles final : public LogImage {
  public:
-  // Opens what is there and changes nothing; `segment_bytes` counts where no file tells the size. Syncs every file, so
-  // that nothing is decided on bytes that a power cut could still take. What is missing or cut off reads as an error,
-  // and a missing folder has no slots. Throws FatalError: data_directory, disk.
+  // Opens the existing segment files without changing them. `segment_bytes` is used only if no file determines the
+  // size. Every file is synced, so that no decision is based on data that a power failure could still undo. Reading a
+  // missing file or a truncated part later returns an error, and a missing directory yields no slots. Throws FatalError
+  // with the code data_directory or disk.
   [[nodiscard]] static SegmentFiles open(const std::string& dir, std::uint32_t segment_bytes, bool direct_io);
-  // The same for reading only, as salvage needs it. A failed sync is no obstacle.
+  // Like open(), but opens the files read-only and ignores failed syncs. salvage() needs this for a damaged log.
   [[nodiscard]] static SegmentFiles open_damaged(const std::string& dir, bool direct_io);
 
   [[nodiscard]] Slot slot_count() const override { return static_cast<Slot>(files_.size()); }
   [[nodiscard]] std::uint32_t segment_bytes() const override { return segment_bytes_; }
   [[nodiscard]] base::Result<std::string_view> read(Slot slot, std::uint32_t offset_bytes,
                                                     std::uint32_t size_bytes) override;
-  [[nodiscard]] const std::vector<FileFlaw>& flaws() const { return flaws_; }  // as they were at the opening
+  // Returns the files that were missing, could not be opened or had the wrong size when the log was opened.
+  [[nodiscard]] const std::vector<FileFlaw>& flaws() const { return flaws_; }
 
-  // Makes the folder, removes half-made files, and adds files up to this number. Throws FatalError(data_directory).
+  // Creates the directory, deletes partially created files, and adds segment files until there are `segments` of them.
+  // Throws FatalError(data_directory).
   void complete(std::uint32_t segments);
-  // Makes this slot's file anew, and blocks until it is durable. False if the disk refuses.
+  // Recreates the slot's file, filled with zeros, and blocks until it is durable. Returns false on a disk error.
   [[nodiscard]] bool remake(Slot slot);
-  // For the next slot, or in the place of a file, which is returned.
+  // Installs `file` for `slot`, which is either the next new slot or an existing one. Returns the replaced descriptor,
+  // if any.
   UniqueFd set(Slot slot, UniqueFd file);
   void close_from(Slot first) { files_.resize(first); }
 
@@ -90,15 +97,15 @@ class SegmentFiles final : public LogImage {
   [[nodiscard]] std::vector<int> fds() const;
   [[nodiscard]] const std::string& dir() const { return dir_; }
   [[nodiscard]] bool direct_io() const { return direct_io_; }
-  // Frees the memory that recovery's reads used.
+  // Frees the buffer that read() has allocated during recovery.
   void drop_read_buffer() { buffer_ = {}, buffer_bytes_ = 0; }
 
  private:
   struct File {
     UniqueFd fd;
     FileId id;
-    std::uint64_t size_bytes = 0;  // at the opening
-    int error = ENOENT;            // why it is not open
+    std::uint64_t size_bytes = 0;  // The file's size when it was opened.
+    int error = ENOENT;            // The errno that explains why the file is not open, or 0 if it is open.
   };
   SegmentFiles(std::string dir, std::uint32_t segment_bytes, bool direct_io, bool is_writable);
   void open_file(Slot slot, bool is_writable);

@@ -78,15 +78,16 @@ void SegmentGrower::run() {
   }
 }
 
-// The directory is synced before the log may write to the segment: a crash must not take the file's name away
-// afterwards.
+// Creates one segment file. The directory is synced before the log may write to the file, so that a crash cannot lose
+// the file's directory entry afterwards.
 GrownSegment SegmentGrower::make(Request request) {
   const std::function<bool()> should_stop = [this] { return is_stopping(); };
   GrownSegment grown;
   grown.slot = request.slot;
   grown.error = make_log_directory(dir_);
   if (grown.error != 0) return grown;
-  // A replacement gives its space back, so it may borrow from the store's reserve.
+  // Replacing a file frees the old file's space afterwards, so a replacement may temporarily use space that is reserved
+  // for the store.
   const VolumeSpace volume = volume_space(dir_);
   const bool has_room = request.replaces ? volume.free_bytes >= segment_bytes_ + volume.reserve_bytes / 2
                                          : volume.spare_bytes() >= segment_bytes_;

@@ -1,7 +1,7 @@
-// SegmentGrower: a helper thread that makes segment files one at a time, also in the place of damaged ones, throttled so that its writes do not stall the
-// log's. Owned by RaftLog; `request` and `take_results` are called from its thread, and results are announced on the
-// same eventfd as completions. A disk that refuses is a result, not an error: the log then lives with the segments that
-// it has.
+// SegmentGrower creates segment files on a helper thread, one at a time, both to grow the log and to replace damaged
+// files. It throttles its writes so that they do not stall the log's writes. RaftLog owns it and calls `request` and
+// `take_results` from one thread. Results are signalled on the same eventfd as I/O completions. A failure to create a
+// file is not fatal: the log continues with the segments that it has.
 #pragma once
 
 #include <condition_variable>
@@ -19,23 +19,25 @@ inline constexpr std::uint64_t background_fill_bytes_per_second = 256ULL << 20;
 
 struct GrownSegment {
   Slot slot = 0;
-  UniqueFd file;  // not open when it failed
-  int error = 0;  // then the errno
+  UniqueFd file;  // The new segment file. It is not open if the creation failed.
+  int error = 0;  // The errno if the creation failed, and otherwise 0.
   std::uint32_t room_to_grow = 0;
 };
 
-// How many more segments the log may count on. It leaves half of the free space to the store, which grows meanwhile.
+// Returns how many more segment files the log can expect to fit on the volume. Half of the spare space is left to the
+// store, which grows at the same time.
 [[nodiscard]] std::uint32_t room_to_grow(const std::string& dir, std::uint32_t segment_bytes);
 
 class SegmentGrower {
  public:
   SegmentGrower(std::string dir, std::uint32_t segment_bytes, bool direct_io, int completion_fd);
-  ~SegmentGrower();  // stops between two writes
+  ~SegmentGrower();  // Cancels a file creation in progress after its current write, and joins the thread.
   SegmentGrower(const SegmentGrower&) = delete;
   SegmentGrower& operator=(const SegmentGrower&) = delete;
 
   void request(Slot slot, bool replaces);
-  // See remove_segments(). It has no result, and is done before any later request.
+  // Queues a call of remove_segments() for the slots in [first, end). It produces no result, and finishes before any
+  // later request starts.
   void request_removal(Slot first, Slot end);
   void take_results(std::vector<GrownSegment>& out);
 
@@ -43,7 +45,8 @@ class SegmentGrower {
   struct Request {
     Slot slot;
     bool replaces;
-    Slot removal_end = 0;  // unless it is zero, the files from `slot` to before this one are removed
+    // If this is non-zero, the request deletes the files in [slot, removal_end) instead of creating a file.
+    Slot removal_end = 0;
   };
   void push(Request request);
   [[nodiscard]] bool is_stopping();
@@ -59,7 +62,7 @@ class SegmentGrower {
   std::deque<Request> requests_;
   std::vector<GrownSegment> results_;
   bool stopping_ = false;
-  std::thread thread_;  // started by the first request
+  std::thread thread_;  // The helper thread, which the first request starts.
 };
 
 }  // namespace whitewater::log

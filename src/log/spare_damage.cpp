@@ -15,7 +15,7 @@ bool contains(const std::vector<Slot>& slots, Slot slot) {
   return std::find(slots.begin(), slots.end(), slot) != slots.end();
 }
 
-// The image as it will be once these files are new.
+// A view of a LogImage in which the `blanked` files read as zeros, as they will after they have been recreated.
 class BlankedImage final : public LogImage {
  public:
   BlankedImage(LogImage& image, const std::vector<Slot>& blanked) : image_(image), blanked_(blanked) {}
@@ -41,8 +41,9 @@ std::optional<SegmentHeader> header_of(LogImage& image, Slot slot) {
   return header;
 }
 
-// Headers say it only when a segment begins, so the batches of the newest one are asked too; and those of its
-// predecessor, in which the log goes on if a crash has cut the newest one off.
+// Returns the highest `first_live` (the oldest segment still needed) that is recorded on disk. A segment header has
+// only the value from the start of its segment, so the batches of the newest segment are read too. So are the batches
+// of its predecessor, in which the log continues if a crash made the newest segment unreachable.
 std::uint64_t announced_first_live(LogImage& image) {
   std::map<std::uint64_t, SegmentHeader> headers;
   for (Slot slot = 0; slot < image.slot_count(); ++slot) {
@@ -65,8 +66,9 @@ std::uint64_t announced_first_live(LogImage& image) {
   return first_live;
 }
 
-// Recovery misses any live segment but the newest. So a file of unknown use is spare unless the log may have gone on in
-// another segment.
+// Returns whether the recovered log provably needs nothing from the file `slot`. Recovery itself notices the loss of
+// any needed segment except the newest. So a file with unknown content is not needed, unless the log may have continued
+// in another segment.
 bool is_spare(LogImage& image, Slot slot, const RecoveredLog& log) {
   if (const auto header = header_of(image, slot)) {
     if (log.is_fresh || header->log_id != log.log_id) return false;

@@ -1,6 +1,7 @@
-// recover_without_spares(): recovery that damage to free and released segments does not stop. It reads such a file as
-// if it had been made anew, and accepts the result only if the log provably needs nothing of it. Pure, and changes
-// nothing: the caller makes the files anew before the planner uses them. On the thread that opens the log.
+// recover_without_spares() is a variant of recover() that tolerates damage to free and released segment files. It
+// treats such a file as if it were filled with zeros, and accepts the result only if the log provably needs nothing
+// from the file. It changes nothing, so the caller must recreate those files before the planner uses them. It reads
+// only through LogImage, and runs on the thread that opens the log.
 #pragma once
 
 #include <optional>
@@ -12,11 +13,13 @@ namespace whitewater::log {
 
 struct SpareRecovery {
   RecoveryResult result;
-  std::vector<Slot> damaged;                     // with a log: the files to be made anew
-  std::optional<RecoveryRefusal> first_refusal;  // what recovery said of one of them that was not `lost`
+  std::vector<Slot> damaged;  // If recovery succeeded, the damaged files that the caller must recreate.
+  // The first error that recovery reported for a damaged file that the caller had not listed in `lost`.
+  std::optional<RecoveryRefusal> first_refusal;
 };
 
-// `lost` are the slots whose files are known to be missing or of the wrong size.
+// Recovers the log while ignoring damage to segment files that it does not need. `lost` lists the slots whose files are
+// known to be missing or to have the wrong size.
 [[nodiscard]] SpareRecovery recover_without_spares(LogImage& image, const RecoveryOptions& options,
                                                    std::vector<Slot> lost);
 

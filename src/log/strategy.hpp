@@ -1,4 +1,4 @@
-// How the log is written (docs/decisions/0002).
+// Strategy selects the I/O method with which the Raft log is written (docs/decisions/0002).
 #pragma once
 
 #include <cstdint>
@@ -6,10 +6,10 @@
 namespace whitewater::log {
 
 enum class Strategy : std::uint8_t {
-  automatic = 0,  // by the latency of the writes
-  uring,          // own io_uring, O_DIRECT, RWF_DSYNC
-  thread,         // blocking pwritev2(RWF_DSYNC) in threads, O_DIRECT
-  buffered,       // pwrite and fdatasync in threads, for file systems without O_DIRECT
+  automatic = 0,  // Chooses between `uring` and `thread` by the measured write latency.
+  uring,          // Writes through a dedicated io_uring, with O_DIRECT and RWF_DSYNC.
+  thread,         // Worker threads call blocking pwritev2() with RWF_DSYNC and O_DIRECT.
+  buffered,       // Worker threads call pwrite() and fdatasync(). This is for file systems without O_DIRECT.
 };
 
 }  // namespace whitewater::log

@@ -27,7 +27,8 @@ std::optional<Strategy> StrategyFsm::on_sample(base::Instant now, base::Duration
   if (other_writes_ > 0) --other_writes_;
   if (window_.empty()) window_start_ = now - latency;
   if (window_.size() < degraded_samples_max) window_.push_back(latency);
-  // A window ends when it is old enough and holds enough to judge by; a quiet log simply takes longer to be judged.
+  // A measurement window closes only when it is old enough and has enough samples. In a log with few writes it just
+  // stays open longer.
   if (now - window_start_ < degraded_window || window_.size() < degraded_samples_min) return std::nullopt;
   return on_window(median(std::exchange(window_, {})));
 }
@@ -61,7 +62,8 @@ std::optional<Strategy> StrategyFsm::on_window(base::Duration p50) {
   return std::nullopt;
 }
 
-// The limit at least doubles, so there are few trials however long the member runs.
+// Resumes monitoring io_uring with a latency limit that is at least twice as high, so that threads are tried only a few
+// times however long the member runs.
 void StrategyFsm::watch_again() {
   state_ = State::watching;
   limit_ = 2 * std::max(limit_, uring_p50_);

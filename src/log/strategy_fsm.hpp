@@ -1,8 +1,10 @@
-// StrategyFsm: decides whether the log writes through io_uring or by blocking threads, from the latency of writes that were
-// alone in flight. Pure: latencies and the time come in, and a change of the strategy comes out. The reason it exists: on a
-// device without FUA an asynchronous DSYNC write completes on a kernel worker, which waits behind busy processes.
+// StrategyFsm decides whether the log writes through io_uring or through blocking threads, based on the latency of
+// writes that overlapped with no other write. It does no I/O: it receives latencies and the time, and returns changes
+// of the strategy.
 //
-// A busy device slows threads too, and they take more CPU time. So they get a trial, and stay only if they are faster.
+// io_uring can be slow on a device without FUA (force unit access). There an asynchronous DSYNC write completes on a
+// kernel worker, which competes with busy processes for a CPU. But a busy device slows threads too, and threads use
+// more CPU time. So threads are first tried for a while, and are kept only if they are faster.
 #pragma once
 
 #include <cstdint>
@@ -15,39 +17,48 @@
 
 namespace whitewater::log {
 
-inline constexpr std::int64_t degraded_factor = 3;  // times the probe's median
-// A device that is busy for a moment must not decide: members that start together fill their logs on one disk.
+// io_uring counts as degraded if its median write latency exceeds the startup probe's median by this factor.
+inline constexpr std::int64_t degraded_factor = 3;
+// The minimum time over which write latency is measured. A briefly busy device must not change the strategy, for
+// example when members that start together fill their logs on one disk.
 inline constexpr base::Duration degraded_window = base::seconds(1);
 inline constexpr std::size_t degraded_samples_min = 5;
-inline constexpr std::size_t degraded_samples_max = 256;  // of one window; more are not looked at
-// Under a load of large or overlapping writes a trial gets no samples. It ends after so many other writes.
+// The maximum number of samples in one measurement window. Further samples are ignored.
+inline constexpr std::size_t degraded_samples_max = 256;
+// The trial of the thread strategy is abandoned after this many writes that yield no latency sample. That happens under
+// a load of large or overlapping writes.
 inline constexpr std::size_t trial_other_writes_max = 64;
-// Medians below this are not worth a trial, whatever the probe said.
+// A median io_uring latency below this never triggers a trial of the thread strategy, whatever the startup probe
+// measured.
 inline constexpr base::Duration degraded_latency_min = base::microseconds(300);
 
 [[nodiscard]] base::Duration median(std::vector<base::Duration> samples);
-// "120 us". Zero is the median of no sample.
+// Formats a median latency, for example as "120 us". Zero means that there were no samples.
 [[nodiscard]] std::string describe_median(base::Duration p50);
-// Threads take more CPU time, and medians of one strategy differ by a third on a busy machine.
+// Returns whether the threads' median latency is less than two thirds of io_uring's. The margin is needed because
+// threads use more CPU time, and because the medians of one strategy vary by a third on a busy machine.
 [[nodiscard]] inline bool is_clearly_faster(base::Duration thread, base::Duration uring) {
   return thread * 3 < uring * 2;
 }
 
 class StrategyFsm {
  public:
-  // The log writes through io_uring, and is watched from now on. A zero median asks for a trial at degraded_latency_min.
+  // Starts to monitor the latency of a log that writes through io_uring. If `probe_p50` is zero, any median above
+  // degraded_latency_min triggers a trial of the thread strategy.
   void on_start(base::Duration probe_p50);
-  // A write that had the device to itself took `latency`. Returns the strategy to change to.
+  // Records the latency of a write that overlapped with no other write. Returns the strategy to switch to, if any.
   [[nodiscard]] std::optional<Strategy> on_sample(base::Instant now, base::Duration latency);
-  // Any other write has ended.
+  // Records the completion of a write that is not usable as a latency sample. Returns the strategy to switch to, if
+  // any.
   [[nodiscard]] std::optional<Strategy> on_other_write();
   [[nodiscard]] bool is_settled() const { return state_ == State::settled; }
-  // Of the last window of each.
+  // These two functions return the median latency in the last measurement window of each strategy.
   [[nodiscard]] base::Duration uring_p50() const { return uring_p50_; }
   [[nodiscard]] base::Duration thread_p50() const { return thread_p50_; }
 
  private:
-  // The load may have ended during the trial of the threads, so io_uring is measured once more after it.
+  // After threads were faster in their trial, io_uring is measured once more (checking_uring), because the load that
+  // slowed it may have ended in the meantime.
   enum class State : std::uint8_t { settled, watching, trying_threads, checking_uring };
   [[nodiscard]] std::optional<Strategy> on_window(base::Duration p50);
   void watch_again();
@@ -56,7 +67,8 @@ class StrategyFsm {
   base::Duration limit_{0};
   base::Instant window_start_;
   std::vector<base::Duration> window_;
-  std::size_t other_writes_ = 0;  // in the trial of the threads, less one for each sample
+  // The number of writes in the trial of the threads that yielded no sample, minus one for each sample.
+  std::size_t other_writes_ = 0;
   base::Duration uring_p50_{0};
   base::Duration thread_p50_{0};
 };

@@ -24,7 +24,7 @@ ThreadExecutor::ThreadExecutor(const ExecutorSetup& setup, Strategy strategy)
   pthread_setname_np(threads_.back().native_handle(), "log-read");
 }
 
-// Finishes what was submitted: a write may already be half on the disk.
+// Finishes all submitted operations before it returns, because a write may already be partly on disk.
 ThreadExecutor::~ThreadExecutor() {
   {
     const std::lock_guard lock(mutex_);
@@ -105,9 +105,9 @@ std::int64_t ThreadExecutor::do_write(const Write& write, OwnFiles& own_files) c
   return written < 0 ? -errno : written;
 }
 
-// Linux reports a failed write-back once for each open file description, to the first sync, and marks the page as
-// clean. If the threads shared a description, the sync of another batch could take the error away, and this batch would
-// pass for durable. So each thread opens the file for itself.
+// Writes and syncs through a descriptor that this thread has opened for itself. Linux reports a failed write-back only
+// once per open file description, to the first sync, and marks the page as clean. If the threads shared a description,
+// the sync of another batch could consume the error, and this batch would wrongly count as durable.
 std::int64_t ThreadExecutor::write_and_sync(const Write& write, OwnFiles& own_files) {
   if (std::exchange(own_files.replacements, write.replacements) != write.replacements) own_files.by_fd.clear();
   UniqueFd& file = own_files.by_fd[write.fd];
@@ -132,7 +132,7 @@ void ThreadExecutor::finish(Completion completion) {
     const std::lock_guard lock(mutex_);
     done_.push_back(completion);
   }
-  // The counter cannot overflow: the owner resets it with every poll.
+  // This write cannot fail by overflowing the eventfd's counter, because RaftLog resets the counter in every poll.
   (void)::eventfd_write(completion_fd_, 1);
 }
 

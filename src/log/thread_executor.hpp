@@ -1,7 +1,10 @@
-// ThreadExecutor: writes by blocking calls in W threads, reads in one more. With O_DIRECT it is the `thread` strategy
-// (pwritev2 with RWF_DSYNC: the flush is done by the caller and does not wait for a kernel worker); without, the
-// `buffered` one (pwrite, then fdatasync), in which each thread opens the files for itself. Owned by RaftLog; submit
-// and reap come from its thread.
+// ThreadExecutor does the log's I/O with blocking calls, in `writes_in_flight_max` writer threads and one reader
+// thread. It implements two strategies:
+// - `thread` uses O_DIRECT and pwritev2 with RWF_DSYNC. The writing thread does the flush itself and does not wait for
+//   a kernel worker.
+// - `buffered` uses pwrite and then fdatasync, and each thread opens the files for itself.
+//
+// RaftLog owns the executor, and calls submit and reap from one thread.
 #pragma once
 
 #include <condition_variable>
@@ -17,7 +20,7 @@ namespace whitewater::log {
 
 class ThreadExecutor final : public LogExecutor {
  public:
-  // `strategy` is thread or buffered.
+  // `strategy` must be Strategy::thread or Strategy::buffered.
   ThreadExecutor(const ExecutorSetup& setup, Strategy strategy);
   ~ThreadExecutor() override;
   ThreadExecutor(const ThreadExecutor&) = delete;
@@ -41,8 +44,11 @@ class ThreadExecutor final : public LogExecutor {
     int fd;
   };
   struct OwnFiles {
-    std::map<int, UniqueFd> by_fd;   // by the descriptor that the log has of the same file
-    std::uint64_t replacements = 0;  // after a later one, a descriptor's number may mean another file
+    // A writer thread's own descriptors, keyed by the log's descriptor for the same file.
+    std::map<int, UniqueFd> by_fd;
+    // The value of replacements_ for which `by_fd` is valid. After another file replacement, a descriptor number may
+    // refer to a different file.
+    std::uint64_t replacements = 0;
   };
   void write_loop();
   void read_loop();
@@ -54,8 +60,9 @@ class ThreadExecutor final : public LogExecutor {
   const Strategy strategy_;
   const int completion_fd_;
   std::vector<int> files_;
-  std::uint64_t replacements_ = 0;  // of files
-  std::size_t in_flight_ = 0;       // the owner's count: submitted and not reaped
+  std::uint64_t replacements_ = 0;  // The number of times that a segment file has been replaced.
+  // The number of operations that were submitted and not yet reaped. Only the owner's thread uses it.
+  std::size_t in_flight_ = 0;
 
   std::mutex mutex_;
   std::condition_variable write_wake_;

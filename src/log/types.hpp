@@ -1,6 +1,6 @@
-// The values that cross the log's interfaces: what the replica appends, where a batch lies, what goes to the device.
-// Plain data without I/O. Places are (slot, offset): a slot is one segment file, and keeps its number for the life of
-// the directory; a segment's *sequence* is the running number of its current use.
+// This file defines the plain values of the log's interfaces: what the replica appends, where a batch is stored, and
+// what is written to the device. A location is a (slot, offset) pair. A slot is one segment file, which keeps its
+// number for the lifetime of the directory. Files are reused, and each use is a segment with a new sequence number.
 #pragma once
 
 #include <cstddef>
@@ -20,52 +20,55 @@ using base::NodeId;
 using base::Term;
 using core::TermRun;
 
-using Slot = std::uint32_t;  // number of a segment file
+using Slot = std::uint32_t;  // The number of a segment file.
 
-// The log restarts behind an installed snapshot: everything before `next_index` is gone, and what follows starts there.
+// Restarts the log after a snapshot was installed. All existing entries are discarded, and the next entry has the index
+// `next_index`.
 struct LogReset {
   Index next_index;
-  Term prev_term;  // of the snapshot's last entry, next_index - 1
+  Term prev_term;  // The term of the snapshot's last entry, whose index is next_index - 1.
   bool operator==(const LogReset&) const = default;
 };
 
-// One step that must become durable as a whole before `token` is reported. Within one append the order is hard state,
-// reset, entries. Entries whose first index is at or below the last one supersede the suffix from there on.
+// One write request to the log. All of it must be durable before `token` is reported. Its parts are applied in the
+// order hard state, reset, entries. If the first entry's index is already in the log, the new entries replace the log's
+// suffix from that index on.
 struct LogAppend {
-  std::uint64_t token = 0;  // strictly growing
+  std::uint64_t token = 0;  // Identifies the append. Tokens must be strictly increasing.
   std::optional<core::HardState> hard_state;
-  std::vector<core::Entry> entries;  // contiguous
+  std::vector<core::Entry> entries;  // The entries to append, which must have consecutive indexes.
   std::optional<LogReset> reset;
 };
 
-// Whose log this is. `log_id` is drawn at random when the log is created and seeds every batch checksum, so that bytes
-// inside a client's value can never pass for a batch, nor can a segment of another log.
+// Identifies a log and its owner. `log_id` is chosen at random when the log is created, and seeds every batch checksum.
+// So neither the bytes of a client's value nor the data of another log can be mistaken for a batch of this log.
 struct LogIdentity {
-  ClusterId cluster;  // zero until the member belongs to one
+  ClusterId cluster;  // The cluster's id, or zero until the member belongs to a cluster.
   NodeId node;
   std::uint64_t log_id = 0;
   bool operator==(const LogIdentity&) const = default;
 };
 
-// Entries [first, last] of the log lie in this batch; a later truncation may have cut `last` below what the batch
-// holds.
+// The location on disk of the batch that holds the log entries [first, last]. After a truncation, `last` may be lower
+// than the last entry that the batch physically holds.
 struct BatchRef {
   Index first;
   Index last;
-  std::uint64_t sequence = 0;          // of the batch
-  std::uint64_t segment_sequence = 0;  // of the use of the slot
+  std::uint64_t sequence = 0;          // The batch's sequence number.
+  std::uint64_t segment_sequence = 0;  // The sequence number of the segment that holds the batch.
   Slot slot = 0;
   std::uint32_t offset_bytes = 0;
   std::uint32_t length_bytes = 0;
   bool operator==(const BatchRef&) const = default;
 };
 
-// Whole entries of one term. An index and a term name the same entry on every member and for ever.
+// A range [first, last] of intact entries that have the same term. An index and a term identify the same entry on every
+// member and at all times.
 struct EntrySpan {
   Index first;
   Index last;
   Term term;
-  Term prev_term;  // of first - 1; zero: not known
+  Term prev_term;  // The term of entry `first` - 1, or zero if it is unknown.
   bool operator==(const EntrySpan&) const = default;
 };
 
@@ -76,16 +79,18 @@ struct ByteRange {
   bool operator==(const ByteRange&) const = default;
 };
 
-// What a slot holds at one moment.
+// The state of one segment file (slot) at a point in time.
 struct SegmentUse {
   Slot slot = 0;
-  std::uint64_t sequence = 0;       // zero: the slot is free or released
-  std::uint32_t durable_bytes = 0;  // header and batches are durable up to this offset; zero without a sequence
+  // The sequence number of the segment in the file, or zero if the file is free or released.
+  std::uint64_t sequence = 0;
+  // The offset up to which the header and the batches are durable. It is zero if `sequence` is zero.
+  std::uint32_t durable_bytes = 0;
   bool operator==(const SegmentUse&) const = default;
 };
 
-// A write of whole blocks at a block boundary. The bytes stay valid and unchanged until the planner hears of its
-// completion.
+// A block-aligned write of complete blocks to a segment file. `bytes` stays valid and unchanged until the completion is
+// reported to the planner.
 struct WriteOp {
   std::uint64_t id = 0;
   Slot slot = 0;

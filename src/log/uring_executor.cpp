@@ -17,7 +17,8 @@
 namespace whitewater::log {
 namespace {
 
-constexpr unsigned ring_entries = 32;  // more than writes, reads and a header can be in flight
+// The ring's size, which exceeds the number of batch writes, header writes and reads that can be in flight together.
+constexpr unsigned ring_entries = 32;
 constexpr std::uint64_t read_flag = 1ULL << 63;
 
 class UringExecutor final : public LogExecutor {
@@ -27,7 +28,8 @@ class UringExecutor final : public LogExecutor {
   }
   UringExecutor(const UringExecutor&) = delete;
   UringExecutor& operator=(const UringExecutor&) = delete;
-  // The kernel uses the buffers until the last completion. Writes that it never took have no completion to wait for.
+  // Waits for all completions, because the kernel uses the buffers until then. Operations that the kernel never
+  // accepted will not complete, so it does not wait for them.
   ~UringExecutor() override {
     if (!is_open_) return;
     in_flight_ -= waiting_.size();
@@ -42,15 +44,16 @@ class UringExecutor final : public LogExecutor {
     io_uring_queue_exit(&ring_);
   }
 
-  // 0 or an errno.
+  // Sets up the ring. Returns 0 or an errno.
   int open(const ExecutorSetup& setup) {
-    // Not IORING_SETUP_DEFER_TASKRUN: with it, Linux 6.18 loses signals to the eventfd.
+    // Do not add IORING_SETUP_DEFER_TASKRUN: with that flag, Linux 6.18 loses notifications on the eventfd.
     const unsigned modern = IORING_SETUP_SINGLE_ISSUER | IORING_SETUP_COOP_TASKRUN;
     int error = io_uring_queue_init(ring_entries, &ring_, modern);
-    if (error == -EINVAL) error = io_uring_queue_init(ring_entries, &ring_, 0);  // Linux before 6.0
+    // Linux before 6.0 rejects these flags, so retry without them.
+    if (error == -EINVAL) error = io_uring_queue_init(ring_entries, &ring_, 0);
     if (error != 0) return -error;
     is_open_ = true;
-    // A seccomp filter may allow making a ring and still refuse its use.
+    // Test io_uring_enter, because a seccomp filter may allow creating a ring and still block its use.
     if (::syscall(__NR_io_uring_enter, ring_.ring_fd, 0U, 0U, 0U, nullptr, 0UL) < 0) return errno;
     (void)io_uring_register_ring_fd(&ring_);
     error = io_uring_register_eventfd(&ring_, setup.completion_fd);
@@ -123,8 +126,8 @@ class UringExecutor final : public LogExecutor {
     waiting_.push_back(data);
     submit_waiting();
   }
-  // Entries that the kernel did not take are still in the ring, and nothing of them was written: submitting them again
-  // does not write twice.
+  // Submits the waiting operations to the kernel. Those that the kernel did not accept earlier are still in the ring
+  // and have written nothing, so submitting them again does not write twice.
   void submit_waiting() {
     if (failure_ == 0) {
       int result = 0;
@@ -142,7 +145,8 @@ class UringExecutor final : public LogExecutor {
       if (is_shortage && now < *shortage_end_) return;
       failure_ = result < 0 ? result : -EIO;
     }
-    // The waiting entries stay in the ring. It is not used again, because the owner ends with this error.
+    // Report the waiting operations as failed. They stay in the ring, which is safe because this error stops the
+    // process and the ring is never submitted again.
     for (const std::uint64_t data : waiting_)
       refused_.push_back({data & ~read_flag, (data & read_flag) != 0, failure_});
     waiting_.clear();
@@ -155,12 +159,13 @@ class UringExecutor final : public LogExecutor {
   bool has_files_ = false;
   int completion_fd_ = -1;
   std::vector<int> files_;
-  std::size_t in_flight_ = 0;           // including waiting_ and refused_
-  std::vector<std::uint64_t> waiting_;  // in the ring and not taken by the kernel, in order
+  std::size_t in_flight_ = 0;  // The number of operations not yet reaped, including those in waiting_ and refused_.
+  // The user_data of the operations that are in the ring but that the kernel has not accepted yet, in order.
+  std::vector<std::uint64_t> waiting_;
   std::vector<Completion> refused_;
-  // when the present lack of memory has lasted too long
+  // The deadline after which the kernel's current memory shortage counts as a failure.
   std::optional<std::chrono::steady_clock::time_point> shortage_end_;
-  int failure_ = 0;  // a negative errno
+  int failure_ = 0;  // The negative errno with which submission has failed permanently, or 0.
 };
 
 }  // namespace

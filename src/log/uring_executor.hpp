@@ -1,5 +1,5 @@
-// The `uring` strategy: a ring of the log's own, with registered files, and RWF_DSYNC on every write. Submitted to and
-// reaped from one thread, the one that makes it.
+// This executor implements the `uring` write strategy. It uses an io_uring that is dedicated to the log, with
+// registered files and with RWF_DSYNC on every write. Only the thread that created it may submit and reap.
 #pragma once
 
 #include <functional>
@@ -13,18 +13,21 @@ struct io_uring;
 namespace whitewater::log {
 
 struct UringOptions {
-  // How long the kernel may lack the memory to take a write or read; then it fails as if the disk had refused it.
+  // How long a write or read is retried while the kernel lacks the memory to accept it. After that, the operation fails
+  // like a disk error.
   base::Duration shortage_max = base::seconds(30);
-  // A worker of the kernel starts each write of several blocks. That saves this thread's time, and takes another core's.
+  // Whether writes of more than one block are handed to a kernel worker (IOSQE_ASYNC). That moves CPU time from the
+  // submitting thread to another core.
   bool hands_off_batches = false;
-  std::function<int(io_uring*)> submit;  // in place of io_uring_submit, for tests
+  std::function<int(io_uring*)> submit;  // Tests can set this function to replace io_uring_submit.
 };
 
-// An errno where the kernel refuses: EPERM (seccomp or sysctl), ENOSYS (kernel), ENOMEM (memory lock limit).
+// Creates the io_uring executor. If the kernel refuses, returns the errno: EPERM (blocked by seccomp or a sysctl),
+// ENOSYS (no kernel support) or ENOMEM (memory lock limit).
 [[nodiscard]] base::Result<std::unique_ptr<LogExecutor>> make_uring_executor(const ExecutorSetup& setup,
                                                                              UringOptions options = {});
 
-// Why the kernel refused io_uring, and what to look at.
+// Returns a message for the operator that explains this errno from io_uring's setup and names the setting to check.
 [[nodiscard]] std::string describe_uring_refusal(int error);
 
 }  // namespace whitewater::log

@@ -21,12 +21,12 @@ std::string file_in(const std::string& data_dir, std::uint32_t number) {
   return folder_in(data_dir) + "/" + std::to_string(number);
 }
 
-// How much one start may write: 8 MiB, less on a small volume.
+// Returns the space that is set aside for one start of the member: 8 MiB, or less on a small volume.
 std::uint64_t bytes_of_a_start(const VolumeSpace& volume) { return volume.reserve_bytes / 8; }
 
-// On btrfs the folder is a subvolume, which snapshots of the data directory leave out: a snapshot would keep the space
-// of its files in use after they are deleted. A copy of such a snapshot has an empty folder in its place that takes no
-// files, so that is removed first.
+// Creates the `reserve` directory. On btrfs it is created as a subvolume, so that snapshots of the data directory
+// exclude it; a snapshot would keep the files' space in use after they are deleted. A copy of such a snapshot has an
+// empty placeholder directory there, in which no file can be created, so any empty directory is removed first.
 void make_folder(const std::string& data_dir) {
   const std::string folder = folder_in(data_dir);
   (void)::rmdir(folder.c_str());

@@ -1,5 +1,6 @@
-// How much room the volume of a folder has, how much of it is to stay free, and what a member sets aside for its next
-// starts. Asks the kernel; no state, any thread.
+// These functions report how much space a directory's volume has and how much of it must stay free. They also manage
+// the space that a member sets aside for its next starts. They query the kernel, keep no state, and may be called from
+// any thread.
 #pragma once
 
 #include <algorithm>
@@ -9,36 +10,45 @@
 
 namespace whitewater::log {
 
-// The reserve is for the store: on a full disk it can neither flush nor compact, so it frees no space and keeps
-// everything in memory. A member therefore takes no new data from its own clients while less than the reserve is free,
-// and the log stops growing at twice the reserve.
+// The free space of a volume, and the reserve that is kept free for the key-value store. On a full disk the store can
+// neither flush nor compact, so it frees no space and keeps everything in memory. A member therefore accepts no new
+// data from its own clients while less than the reserve is free. The log stops growing when only twice the reserve is
+// free.
 struct VolumeSpace {
-  std::uint64_t free_bytes = std::numeric_limits<std::uint64_t>::max();  // where it is not known
-  std::uint64_t reserve_bytes = 0;                                       // 64 MiB; an eighth of a small volume
+  // The free space on the volume, or the maximum value if it is unknown.
+  std::uint64_t free_bytes = std::numeric_limits<std::uint64_t>::max();
+  // The space kept free for the store: 64 MiB, or an eighth of the volume if that is less.
+  std::uint64_t reserve_bytes = 0;
   std::uint64_t total_bytes = std::numeric_limits<std::uint64_t>::max();
   [[nodiscard]] bool is_known() const { return total_bytes != std::numeric_limits<std::uint64_t>::max(); }
-  // For file systems where even overwriting the log takes space: below this, deletes and compactions are refused too.
-  // What is left is for terms, votes and no-ops.
+  // Returns whether so little space is free that it must be kept for terms, votes and no-op entries. Even deletes and
+  // compactions are rejected then. This applies only to copy-on-write file systems, where overwriting the log needs new
+  // space.
   [[nodiscard]] bool is_for_upkeep_only() const { return free_bytes < reserve_bytes / 4; }
-  // What the log may take for new segments.
+  // Returns how much space the log may use for new segment files.
   [[nodiscard]] std::uint64_t spare_bytes() const { return free_bytes - std::min(free_bytes, 2 * reserve_bytes); }
 };
 [[nodiscard]] VolumeSpace volume_space(const std::string& path);
-// What an operator does about a failed write to `path`: the end of a message, without a full stop. `error` is an errno.
+// Returns advice for the operator after a write to `path` has failed with the errno `error`. The text is meant to end
+// an error message, and has no full stop.
 [[nodiscard]] std::string next_step(int error, const std::string& path);
 
-// To come up and serve reads a member must write a little even where nothing is free: its incarnation, the store's list
-// of tables, its term and vote. So it keeps files in the folder `reserve` of the data directory. Each start that finds
-// the volume full deletes one; a start with enough room makes them anew. Versions without a reserve ignore the folder.
+// The number of starts on a full volume for which a member sets space aside, as one file each in the data directory's
+// `reserve` subdirectory. To start and serve reads, a member must write a little: its incarnation, the store's list of
+// tables, its term and its vote. Each start that finds the volume full deletes one file, and a start with enough space
+// recreates the files. Versions without this feature ignore the subdirectory.
 inline constexpr std::uint32_t reserved_starts = 4;
 
 struct ReleasedSpace {
-  std::uint64_t bytes = 0;        // 0: there is room, or the reserve is used up
-  std::uint32_t starts_left = 0;  // files that are still there
+  // The number of bytes freed. It is 0 if the volume has enough space or no reserve file is left.
+  std::uint64_t bytes = 0;
+  std::uint32_t starts_left = 0;  // The number of reserve files that remain, each good for one more start.
 };
-// Blocks until the file is deleted.
+// If the volume is full, deletes one of the reserve files to make room for this start. Blocks until the file is
+// deleted.
 [[nodiscard]] ReleasedSpace release_reserve(const std::string& data_dir);
-// Makes the missing files, if twice `reserve_bytes` stay free besides. The next start tries again what failed.
+// Creates the missing reserve files, provided that twice `reserve_bytes` stays free afterwards. Failures are ignored,
+// and the next start retries.
 void fill_reserve(const std::string& data_dir);
 
 }  // namespace whitewater::log
