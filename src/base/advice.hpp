@@ -1,5 +1,6 @@
-// The one wording of the advice to empty a disk. A member that cannot use its disk does not know what the others hold,
-// and they may say the same about theirs. So the check comes first. test/tools/test_advice.py finds other wordings.
+// This file holds the only permitted wording of the advice to wipe a member's disk; test/tools/test_advice.py detects
+// other wordings. The advice starts with a check for a healthy majority. A member that cannot use its disk does not
+// know what the other members hold, and they may be printing the same advice.
 #pragma once
 
 namespace whitewater::base {

@@ -1,5 +1,6 @@
-// Linked into every program that uses jemalloc. Some builds of it, such as conda-forge's 5.3.0, lack aligned_alloc. The C
-// library's version would then hand out memory that jemalloc's free crashes on. Every build has memalign.
+// This file defines aligned_alloc for every program that uses jemalloc. Some builds of jemalloc, such as conda-forge's
+// 5.3.0, lack that function. The C library's version would then return memory on which jemalloc's free crashes. The
+// definition here calls memalign, which every jemalloc build has.
 #include <malloc.h>
 
 #include <cstdlib>

@@ -1,16 +1,18 @@
-// WW_ASSERT: an invariant whose failure is a bug in Whitewater. It is on in every build, release included, because a
-// replica that continues past a broken invariant can lose acknowledged data, and one that stops cannot.
-// Refusals are Result<T>, environment failures are exceptions (base/error.hpp); neither is an assertion.
+// WW_ASSERT checks an invariant whose violation is a bug in Whitewater. It is enabled in every build, including release
+// builds, because a replica that continues after a broken invariant can lose acknowledged data, while one that stops
+// cannot. Do not use it for rejected requests, which return a Result<T>, or for failures of the environment, which
+// throw (base/error.hpp).
 #pragma once
 
 #include <source_location>
 
 namespace whitewater::base {
 
-// Prints the expression with its place to stderr and aborts.
+// Prints the failed expression and its source location to stderr, and aborts.
 [[noreturn]] void assertion_failed(const char* expression, const char* message,
                                    std::source_location where = std::source_location::current());
-// From now on `print` gets that line. It must return even if stderr stands still. Null: straight to stderr again.
+// Makes failed assertions pass their message to `print` instead of writing it to stderr. `print` must return even if
+// stderr is blocked. Passing nullptr restores the default.
 void print_assertions_by(void (*print)(const char* line));
 
 }  // namespace whitewater::base

@@ -1,5 +1,5 @@
-// Backoff: how long to wait before the next attempt. The wait doubles from the shortest to the longest and starts over
-// after reset(). Pure: does not sleep.
+// Backoff computes the delay before the next retry. The delay doubles from `shortest` up to `longest`, and starts over
+// after reset(). Backoff itself does not sleep.
 #pragma once
 
 #include <algorithm>
@@ -14,13 +14,14 @@ namespace whitewater::base {
 
 class Backoff {
  public:
-  // Without a generator each wait is exactly the bound: for callers that add their own jitter, or need none.
+  // `rng` adds jitter to the delays. Callers that add their own jitter, or need none, can omit it.
   Backoff(Duration shortest, Duration longest, std::optional<Rng> rng = std::nullopt)
       : shortest_(std::min(shortest, longest)), longest_(longest), bound_(shortest_), rng_(rng) {
     WW_ASSERT(shortest_ > Duration(0));
   }
 
-  // With a generator: uniform in [half, whole] of the bound.
+  // Returns the next delay and doubles the following one. With a random generator, the result is uniformly distributed
+  // between half the nominal delay and the full delay.
   Duration take_wait() {
     const Duration bound = bound_;
     bound_ = std::min(bound_ * 2, longest_);

@@ -1,4 +1,5 @@
-// Big-endian numbers, for bytes that must sort as their numbers do, and for formats of others. Pure, any thread.
+// These functions encode and decode big-endian integers, for keys that must sort in numeric order and for external
+// formats. They are pure and may be called from any thread.
 #pragma once
 
 #include <boost/endian/conversion.hpp>
@@ -22,7 +23,7 @@ void put_big_endian(char* out, T value) {
   return bytes;
 }
 
-// `in` has at least the size of T.
+// Decodes a big-endian integer from the start of `in`, which must have at least sizeof(T) bytes.
 template <std::unsigned_integral T>
 [[nodiscard]] T get_big_endian(std::string_view in) {
   T value = 0;

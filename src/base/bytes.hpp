@@ -1,6 +1,5 @@
-// SharedBytes: an immutable, reference-counted slice of bytes. Copies share the memory, so that one payload can sit in
-// the log's batch, in a message to each follower and in the apply queue without being copied. Not for growing or
-// editing.
+// SharedBytes is an immutable, reference-counted slice of bytes. Copies share the memory, so one payload can be in the
+// log's batch, in a message to each follower and in the apply queue without being copied.
 #pragma once
 
 #include <cstddef>
@@ -14,13 +13,13 @@ namespace whitewater::base {
 class SharedBytes {
  public:
   SharedBytes() = default;
-  // Takes the string over; no copy of its bytes.
+  // Takes ownership of the string without copying its bytes.
   explicit SharedBytes(std::string bytes) {
     auto owner = std::make_shared<const std::string>(std::move(bytes));
     view_ = *owner;
     owner_ = std::move(owner);
   }
-  // A slice of memory that `owner` keeps alive.
+  // Refers to the bytes of `view`, whose memory `owner` keeps alive.
   SharedBytes(std::shared_ptr<const void> owner, std::string_view view) : owner_(std::move(owner)), view_(view) {}
 
   [[nodiscard]] std::string_view view() const { return view_; }

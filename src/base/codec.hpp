@@ -1,6 +1,7 @@
-// Little-endian writer and bounds-checked reader for every format of ours (log records, peer frames, commands, meta
-// file). The reader never reads past its input and never allocates: a failed read latches `ok() == false` and yields
-// zeros, so a decoder checks once at the end. Lengths are compared with a stated bound before use.
+// ByteWriter and ByteReader encode and decode Whitewater's own little-endian formats (log records, peer frames,
+// commands and the identity file). The reader never reads past its input and never allocates. After a failed read, ok()
+// stays false and all reads return zeros, so a decoder needs to check only once at the end. Every length is checked
+// against a limit before it is used.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ class ByteWriter {
   void u32(std::uint32_t v) { raw(&v, sizeof v); }
   void u64(std::uint64_t v) { raw(&v, sizeof v); }
   void bytes(std::string_view v) { out_.append(v); }
-  // A u32 length followed by the bytes.
+  // Writes the length of `v` as a u32, followed by its bytes.
   void blob(std::string_view v) {
     u32(static_cast<std::uint32_t>(v.size()));
     bytes(v);
@@ -51,7 +52,7 @@ class ByteReader {
     in_.remove_prefix(n);
     return out;
   }
-  // The twin of ByteWriter::blob; fails when the length is over `max_bytes`.
+  // Reads a length-prefixed string as written by ByteWriter::blob. Fails if the length exceeds `max_bytes`.
   std::string_view blob(std::size_t max_bytes) {
     const std::size_t n = u32();
     if (n > max_bytes) {

@@ -42,10 +42,12 @@ WW_CRC_TARGET std::uint32_t add_word(std::uint32_t state, std::uint64_t word) { 
 bool has_instruction() noexcept { return (getauxval(AT_HWCAP) & HWCAP_CRC32) != 0; }
 #endif
 
-// The instruction takes three cycles, and one can begin in each cycle. So three stripes are summed side by side.
+// The input is processed in three interleaved stripes of this size, because the CRC instruction has a latency of three
+// cycles but can be issued in every cycle.
 constexpr std::size_t stripe_bytes = 256;
 
-// What a stripe of zeros makes of each byte of a state. A CRC is linear, so this joins the sums of two stripes.
+// Builds tables that advance a CRC state over one stripe of zero bytes, with one table for each byte of the state.
+// Because a CRC is linear, they allow the CRCs of two adjacent stripes to be combined.
 constexpr std::array<std::array<std::uint32_t, 256>, 4> make_stripe_tables() {
   std::array<std::array<std::uint32_t, 256>, 4> tables{};
   for (std::uint32_t bit = 0; bit < 32; ++bit) {

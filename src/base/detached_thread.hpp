@@ -1,4 +1,4 @@
-// A thread for work that may never end, so that nobody may wait for it.
+// start_detached() starts a thread for work that may block forever, and that therefore must never be joined.
 #pragma once
 
 #include <pthread.h>
@@ -10,8 +10,9 @@
 
 namespace whitewater::base {
 
-// It takes no signal: those are for the other threads. So a pipe without a reader fails its write, and does not end the process.
-// `name` is a literal of at most 15 characters.
+// Runs `work` on a detached thread with all signals blocked, so that the other threads handle them. As a result, a
+// write to a pipe without a reader fails instead of killing the process. `name` must be a string literal of at most 15
+// characters.
 inline void start_detached(const char* name, std::function<void()> work) {
   sigset_t all;
   sigset_t before;

@@ -1,6 +1,10 @@
-// The three kinds of error (design: never mixed). Refusals are values: Result<T> with an Errc. Failures of the
-// environment (disk, corrupt log, wrong data directory) are a FatalError exception that main() turns into one clear
-// line and a distinct exit code. Bugs are WW_ASSERT. Pure code throws nothing.
+// Whitewater has three kinds of error, and never mixes them:
+// - A rejected request is a value, namely a Result<T> with an Errc.
+// - A failure of the environment (a disk error, a corrupt log, the wrong data directory) throws FatalError. main()
+//   turns it into a one-line message and a distinct exit code.
+// - A bug fails a WW_ASSERT.
+//
+// Pure code, which does no I/O, never throws.
 #pragma once
 
 #include <boost/system/error_code.hpp>
@@ -13,48 +17,50 @@
 
 namespace whitewater::base {
 
-// Why a request was refused, or why its outcome is not known. `is_outcome_unknown` tells the two apart. Members of
-// different versions send each other these numbers: a new one comes last.
+// The reasons why a request was rejected or why its outcome is unknown; is_outcome_unknown() distinguishes the two.
+// Members of different versions send each other these numbers, so add new values only at the end.
 enum class Errc {
-  no_leader = 1,        // no leader is known; nothing was proposed
-  not_leader,           // the receiver stopped being leader; nothing was appended
-  leader_changed,       // a read round was cut by a change of leader; safe to retry
-  too_many_requests,    // a bounded queue is full; nothing was proposed
-  request_too_large,    // over the limit for one proposal
-  timed_out,            // outcome unknown: the request may still be applied
-  dropped,              // outcome unknown: the proposal was lost in a change of leader
-  stopped,              // this member is shutting down
-  no_space,             // the log's size budget is used up; writes are refused until space is freed
-  malformed,            // bytes that do not decode
-  checksum_mismatch,    // bytes whose checksum is wrong
-  unsupported_version,  // a format or protocol newer than this binary
-  limit_exceeded,       // a length over its stated bound
-  wrong_cluster,        // a peer of another cluster
-  wrong_receiver,       // a frame meant for another member
-  stale_incarnation,    // an older run of the same member
-  cancelled,            // the operation was cancelled
-  connection_lost,      // the connection ended before an answer
-  not_found,            // the name or record does not exist (DNS: never believed to mean "no peers")
-  self_connection,      // the address that was dialled is this very member
-  change_in_progress,   // another membership change is not committed yet, or nothing of this term is; try again
-  learner_not_ready,    // the learner has not caught up with the leader yet
-  member_exists,        // the member is in the configuration already, in that place
-  member_not_found,     // the member is not in the configuration, or not in the place that the change names
-  not_needed,           // the receiver has what was offered already
-  no_voters,            // the change would leave nobody who votes
-  out_of_order,         // a part of a transfer that does not follow on what came before it
-  quorum_at_risk,       // the change would leave no majority of members that answer
-  dns_no_name,          // DNS knows no such name (NXDOMAIN), or no address for it
-  dns_silent,           // no DNS server answers: says nothing about the name
-  dns_refused,          // a DNS server refuses the question (REFUSED)
-  dns_failed,           // a DNS server cannot answer the question (SERVFAIL)
-  dns_unreachable,      // nothing listens at the DNS server's address
-  not_trusted,          // two processes have not proved to each other that they are members
-  last_whole_store,     // the change would leave no voter whose store is whole
-  only_copy_damaged,    // the cluster's only store is damaged, so a new member could get no copy of it
+  no_leader = 1,        // No leader is known, so nothing was proposed.
+  not_leader,           // The receiver is no longer the leader and appended nothing.
+  leader_changed,       // A leader change interrupted a linearizable read. A retry is safe.
+  too_many_requests,    // A bounded queue is full, so nothing was proposed.
+  request_too_large,    // The request exceeds the size limit of a proposal.
+  timed_out,            // The request timed out, but it may still be applied.
+  dropped,              // The proposal was lost in a leader change, and its outcome is unknown.
+  stopped,              // This member is shutting down.
+  no_space,             // The log's size budget is used up. Writes are rejected until space is freed.
+  malformed,            // The bytes cannot be decoded.
+  checksum_mismatch,    // The bytes do not match their checksum.
+  unsupported_version,  // The format or protocol is newer than this binary supports.
+  limit_exceeded,       // A length exceeds its limit.
+  wrong_cluster,        // The peer belongs to another cluster.
+  wrong_receiver,       // The frame was meant for another member.
+  stale_incarnation,    // The peer is an older run of a member that has restarted since.
+  cancelled,
+  connection_lost,  // The connection closed before a response arrived.
+  not_found,        // The name or record does not exist. From DNS, this is never taken to mean that there are no peers.
+  self_connection,  // The dialled address belongs to this member itself.
+  // Another membership change is still uncommitted, or the leader has not yet committed an entry in its term. The
+  // request can be retried.
+  change_in_progress,
+  learner_not_ready,  // The learner has not caught up with the leader yet.
+  member_exists,      // The member is already in the configuration, in the requested role.
+  member_not_found,   // The member is not in the configuration, or does not have the role that the change expects.
+  not_needed,         // The receiver already has the data that was offered.
+  no_voters,          // The membership change would leave no voter.
+  out_of_order,       // A chunk of a transfer does not follow the previous chunk.
+  quorum_at_risk,     // After the membership change, the reachable members would not form a majority.
+  dns_no_name,        // The name does not exist in DNS (NXDOMAIN), or has no address.
+  dns_silent,         // No DNS server responded, so it is unknown whether the name exists.
+  dns_refused,        // A DNS server refused the query (REFUSED).
+  dns_failed,         // A DNS server failed to answer the query (SERVFAIL).
+  dns_unreachable,    // Nothing listens at the DNS server's address.
+  not_trusted,        // The two processes could not authenticate each other as members.
+  last_whole_store,   // The membership change would leave no voter with an intact store.
+  only_copy_damaged,  // The cluster's only store is damaged, so a new member could not get a copy.
 };
-// The highest number that a message may carry. Messages take all up to here, also those that only a later version
-// knows.
+// The highest error number that a peer message may carry. Decoders accept every number up to this one, including
+// numbers that only a later version defines.
 inline constexpr std::uint16_t errc_wire_max = 1023;
 
 const boost::system::error_category& error_category() noexcept;
@@ -62,23 +68,26 @@ inline boost::system::error_code make_error_code(Errc code) noexcept {
   return {static_cast<int>(code), error_category()};
 }
 
-// True where the request may have taken effect although it was not answered.
+// Returns whether a request that failed with `code` may have taken effect nevertheless.
 [[nodiscard]] bool is_outcome_unknown(boost::system::error_code code) noexcept;
 
 template <class T>
 using Result = boost::system::result<T>;
 
-// Exit codes of the server. 0 is a clean stop, 1 an unexpected failure, 2 bad usage (options, configuration file).
+// The server's exit codes. 0 means a clean stop, 1 an unexpected failure, and 2 invalid options or an invalid
+// configuration file.
 enum class ExitCode : int {
   ok = 0,
   failure = 1,
   usage = 2,
-  data_directory = 3,  // not usable: permissions, read-only, locked, of another member, network file system
-  corrupt = 4,         // the log or the store is damaged and refuses to guess
-  newer_format = 5,    // written by a newer version
-  disk = 6,            // an I/O error while running; never retried
-  network = 7,         // the listen address is not usable
-  superseded = 8,      // a newer incarnation of this member exists, or it was removed
+  // The data directory is unusable: it is inaccessible, read-only, locked, owned by another member, or on a network
+  // file system.
+  data_directory = 3,
+  corrupt = 4,       // The log or the store is damaged, and the member does not guess at its content.
+  newer_format = 5,  // A newer version wrote the data.
+  disk = 6,          // An I/O error occurred at run time. Such errors are never retried.
+  network = 7,       // The listen address is not usable.
+  superseded = 8,    // A newer incarnation of this member exists, or the member was removed.
 };
 
 class FatalError : public std::runtime_error {
@@ -90,7 +99,8 @@ class FatalError : public std::runtime_error {
   ExitCode code_;
 };
 
-// For the wire, which carries only this program's own errors.
+// Converts an error code to an Errc for a peer message, which can carry only Whitewater's own errors. An error of any
+// other category becomes connection_lost.
 [[nodiscard]] inline Errc errc_of(boost::system::error_code error) {
   return !error || error.category() == error_category() ? static_cast<Errc>(error.value()) : Errc::connection_lost;
 }

@@ -7,7 +7,8 @@
 namespace whitewater::base {
 namespace {
 
-// Bounds the rounds that one item makes its flow wait, and with them the work of front().
+// The maximum cost that is charged for one item, in quanta. It limits how many rounds one item can make its flow wait,
+// and thus the work that front() does.
 constexpr std::uint64_t charged_quanta_max = 256;
 
 }  // namespace
@@ -47,7 +48,8 @@ FairQueue::Node* FairQueue::pick(Round& round) {
       return connection;
     }
     node.unlink();
-    // An empty flow stays for one round. Otherwise it could go first again and again.
+    // A flow that has just become empty stays in the busy list for one round. Otherwise it could return as a new flow
+    // and get priority again and again.
     if (is_in_debt || (is_sparse && !round.busy.empty())) {
       round.busy.push_back(node);
     } else {

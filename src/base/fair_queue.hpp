@@ -1,6 +1,7 @@
-// FairQueue: clients take turns by cost, and so do the connections of one client. It is deficit round robin in which a flow
-// that was idle goes first, as in FQ-CoDel (RFC 8290). The cost is charged afterwards, so it may be a measured time. It
-// holds nothing for a flow that has been idle for a round. Pure; one thread.
+// FairQueue shares capacity fairly between clients, and between the connections of each client, according to the cost
+// of their items. It uses deficit round robin in which a previously idle flow goes first, as in FQ-CoDel (RFC 8290). An
+// item's cost is charged after it is served, so the cost may be a measured time. The queue keeps no state for a flow
+// that has been idle for a round. It does no I/O and must be used from one thread.
 #pragma once
 
 #include <boost/intrusive/list.hpp>
@@ -22,26 +23,27 @@ class FairQueue {
       boost::intrusive::list<T, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>;
 
  public:
-  // It leaves the queue when it is destroyed.
+  // The base class of queued items. An item removes itself from the queue when it is destroyed.
   class Item : public Hook {
    public:
     [[nodiscard]] bool is_queued() const { return Hook::is_linked(); }
     void dequeue() { Hook::unlink(); }
   };
 
-  // `quantum`: what a flow may cost in one turn.
+  // `quantum` is the cost that a flow may incur in one round-robin turn.
   explicit FairQueue(std::uint64_t quantum) : quantum_(static_cast<std::int64_t>(quantum)) {}
   ~FairQueue() = default;
   FairQueue(const FairQueue&) = delete;
   FairQueue& operator=(const FairQueue&) = delete;
 
   void push(Flow flow, Item& item);
-  // These two count the flows that have items, or have had some in the last round.
+  // has_flow() and flow_count() consider the flows that have queued items or had some in the last round.
   [[nodiscard]] bool has_flow(Flow flow) const { return nodes_.contains({flow.client, flow.connection}); }
   [[nodiscard]] std::size_t flow_count() const { return nodes_.size(); }
-  // The item whose turn it is, which stays queued; null: there is none.
+  // Returns the item to serve next without removing it, or nullptr if the queue is empty.
   [[nodiscard]] Item* front();
-  // These two are about the item that front() has returned last. Its flow has had no turn lately:
+  // is_front_sparse() returns whether the flow of the item last returned by front() was idle until recently (a "sparse"
+  // flow in FQ-CoDel). charge() charges `cost` to that flow.
   [[nodiscard]] bool is_front_sparse() const { return is_front_sparse_; }
   void charge(std::uint64_t cost);
 
@@ -52,7 +54,7 @@ class FairQueue {
     List<Node> sparse;
     List<Node> busy;
   };
-  // A connection, which has items, or a client, which has connections.
+  // A participant in the round robin: either a connection with its queued items, or a client with its connections.
   struct Node : Hook {
     Key key;
     std::int64_t credit = 0;
@@ -62,7 +64,7 @@ class FairQueue {
   };
 
   Node& node_in(Round& round, Key key);
-  // The connection whose turn it is.
+  // Returns the connection in `round` that is served next, or nullptr if no connection has items.
   [[nodiscard]] Node* pick(Round& round);
 
   std::int64_t quantum_;

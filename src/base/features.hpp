@@ -1,6 +1,7 @@
-// The table of the features that change what a cluster writes (docs/decisions/0012). The first use of one raises the
-// cluster's level, once every member knows it. A member of an earlier version must never skip such a command, so each level
-// has its own command format, entry type and peer protocol. A new feature needs an enumerator and its row. Pure.
+// This table lists the features that change what a cluster writes (docs/decisions/0012). The first use of a feature
+// raises the cluster's feature level, which is allowed only once every member supports it. A member of an earlier
+// version must never silently skip a command of such a feature, so each level has its own command format, entry type
+// and peer protocol version. To add a feature, add an enumerator and its row.
 #pragma once
 
 #include <array>
@@ -16,10 +17,10 @@ struct FeatureRow {
   std::uint8_t command_format;
   std::uint8_t entry_type;
   std::uint16_t protocol;
-  std::string_view refusal;  // while a member lacks it
+  std::string_view refusal;  // The error message that clients get while some member does not support the feature.
 };
 
-// In the order of Feature, which is that of the levels.
+// One row per Feature, in the order of the enum, which is also the order of the feature levels.
 inline constexpr auto features = std::to_array<FeatureRow>({
     {1, 2, 4, 3, "etcdserver: leases can be used once every member knows them"},
     {1, 2, 4, 3, "etcdserver: users and roles can be used once every member knows them"},
@@ -28,14 +29,14 @@ inline constexpr auto features = std::to_array<FeatureRow>({
     {4, 6, 7, 8,
      "a cluster can be a standby, or be fenced by one, once every member has said that it runs version 1.4.0 or later"},
 });
-// What every version knows.
+// The row for feature level 0, which every version supports.
 inline constexpr FeatureRow no_feature{0, 1, 3, 1, {}};
 
 [[nodiscard]] constexpr const FeatureRow& row_of(Feature feature) {
   return features.at(static_cast<std::size_t>(feature));
 }
 
-// The row that has `value` in this column, or no_feature.
+// Returns the first row of `features` whose `column` equals `value`, or no_feature if there is none.
 template <class Number>
 [[nodiscard]] constexpr const FeatureRow& feature_with(Number FeatureRow::* column, unsigned value) {
   for (const FeatureRow& row : features) {

@@ -1,4 +1,4 @@
-// What the reading of a file has given. Pure.
+// FileText is the result of reading a file: its content, or a description of the error.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@ namespace whitewater::base {
 
 struct FileText {
   std::string text;
-  std::string problem;  // empty: there was none
+  std::string problem;  // A description of the error, or an empty string if the read succeeded.
   bool operator==(const FileText&) const = default;
 };
 

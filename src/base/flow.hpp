@@ -1,4 +1,5 @@
-// Flow: on whose behalf work is done, as far as fair queues care (fair_queue.hpp). A value.
+// Flow identifies the client and the connection on whose behalf work is done. The fair queues (fair_queue.hpp) schedule
+// by it.
 #pragma once
 
 #include <cstdint>
@@ -6,8 +7,9 @@
 namespace whitewater::base {
 
 struct Flow {
-  std::uint64_t client = 0;      // stands for a user or a certificate; 0: the connection is a client of its own
-  std::uint64_t connection = 0;  // 0: the member's own work, or the operator's
+  // Identifies the user or client certificate. If it is 0, the connection counts as a separate client.
+  std::uint64_t client = 0;
+  std::uint64_t connection = 0;  // Identifies the connection. 0 stands for the member's own work or the operator's.
 
   [[nodiscard]] bool is_own() const { return connection == 0; }
   bool operator==(const Flow&) const = default;

@@ -86,7 +86,7 @@ Result<HostPort> parse_host_port(std::string_view text, std::uint16_t default_po
       port = rest.substr(1);
     }
   } else if (const auto colon = text.find(':'); colon != std::string_view::npos) {
-    // A second colon makes it an IPv6 address, which needs brackets to carry a port.
+    // Text with a second colon is a bare IPv6 address. It has no port, because that would require brackets.
     if (text.find(':', colon + 1) == std::string_view::npos) {
       has_port = true;
       host = text.substr(0, colon);

@@ -1,4 +1,5 @@
-// Strong integer types of the protocol. None converts to another or to a plain integer without `.value`.
+// This file defines the strongly typed integers of the Raft protocol. They do not convert implicitly to each other or
+// to a plain integer; use `.value` for that.
 #pragma once
 
 #include <compare>
@@ -18,7 +19,7 @@ struct StrongId {
   [[nodiscard]] constexpr bool is_zero() const { return value == 0; }
 };
 
-// A counter on which stepping and distance make sense (Term, Index).
+// A StrongId that also supports incrementing, decrementing and subtraction, such as Term and Index.
 template <class Tag>
 struct StrongCounter : StrongId<Tag> {
   using StrongId<Tag>::StrongId;
@@ -30,14 +31,15 @@ struct StrongCounter : StrongId<Tag> {
   constexpr std::uint64_t operator-(StrongCounter other) const { return this->value - other.value; }
 };
 
-using Term = StrongCounter<struct TermTag>;    // Raft term; 0 before the first election
-using Index = StrongCounter<struct IndexTag>;  // position in the Raft log; the first entry is 1, 0 means "none"
-using NodeId = StrongId<struct NodeIdTag>;     // random, made once per data directory; 0 means "none"
+using Term = StrongCounter<struct TermTag>;  // A Raft term. It is 0 before the first election.
+// A position in the Raft log. The first entry has index 1, and 0 means "none".
+using Index = StrongCounter<struct IndexTag>;
+using NodeId = StrongId<struct NodeIdTag>;  // A member's id, chosen at random once per data directory. 0 means "none".
 using ClusterId = StrongId<struct ClusterIdTag>;
-using Incarnation = StrongCounter<struct IncarnationTag>;  // grows by one at each start of a member
-using RunId = StrongId<struct RunTag>;                     // random, of one start of a member; never on disk
+using Incarnation = StrongCounter<struct IncarnationTag>;  // A counter that increases by one at each start of a member.
+using RunId = StrongId<struct RunTag>;  // A random id for one run of a member's process. It is never stored on disk.
 
-// 16 lower-case hexadecimal digits, as etcdctl prints member ids.
+// Formats `value` as 16 lower-case hexadecimal digits, as etcdctl prints member ids.
 [[nodiscard]] std::string to_hex(std::uint64_t value);
 template <class Tag>
 [[nodiscard]] std::string to_hex(StrongId<Tag> id) {

@@ -10,7 +10,8 @@
 namespace whitewater::base {
 namespace {
 
-// A child inherits the variable even if its output goes elsewhere, so the descriptor is compared with it.
+// Returns whether `descriptor` is connected to systemd's journal. It compares the device and inode with JOURNAL_STREAM,
+// because a child process inherits that variable even if its output is redirected.
 bool is_journal(int descriptor) {
   const char* stream = std::getenv("JOURNAL_STREAM");
   struct stat file{};

@@ -1,4 +1,5 @@
-// Marks lines with their priority where the output leads to systemd's journal. Any thread.
+// These functions prefix log lines with their priority if the output goes to systemd's journal. They may be called from
+// any thread.
 #pragma once
 
 #include <string>
@@ -8,7 +9,8 @@
 
 namespace whitewater::base {
 
-// If `descriptor` leads to the journal (JOURNAL_STREAM), each line gets the prefix "<N>" of sd-daemon(3).
+// Returns `lines` with the priority prefix "<N>" of sd-daemon(3) on each line if `descriptor` is connected to the
+// journal (JOURNAL_STREAM). Otherwise returns `lines` unchanged.
 [[nodiscard]] std::string with_priority(int descriptor, LogLevel level, std::string_view lines);
 void print_to_stderr(LogLevel level, std::string_view lines);
 

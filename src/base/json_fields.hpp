@@ -1,4 +1,5 @@
-// Fields of JSON objects that others wrote: a missing one, or one of another kind, reads as empty, zero or false.
+// These functions read fields from JSON objects that other programs wrote. A field that is missing or has the wrong
+// type reads as empty, zero or false.
 #pragma once
 
 #include <boost/json/object.hpp>

@@ -17,7 +17,8 @@ namespace utf = boost::nowide::utf;
 constexpr std::string_view blanks = " \t\r\n";
 constexpr std::string_view utf8_mark = "\xef\xbb\xbf";
 
-// An odd last byte is left out, and half a pair becomes U+FFFD: neither is part of any JSON that was whole.
+// Converts UTF-16 to UTF-8. A trailing odd byte is dropped, and an unpaired surrogate becomes U+FFFD. Neither occurs in
+// an intact JSON file.
 std::string from_utf16(std::string_view bytes, bool is_little_endian) {
   std::u16string units;
   units.reserve(bytes.size() / 2);
@@ -36,13 +37,13 @@ std::string from_utf16(std::string_view bytes, bool is_little_endian) {
   return text;
 }
 
-// Where an error is, and what to do about it.
+// A syntax error: its byte offset, and a message that explains how to fix it.
 struct Fault {
   std::size_t at = 0;
   std::string text;
 };
 
-// The text or bracket that is still open where the file ends.
+// Returns the error for a file that ends too early. It points at the innermost string or bracket that is still open.
 Fault fault_of_end(std::string_view text) {
   std::vector<std::size_t> open;
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -70,7 +71,8 @@ bool is_character(std::string_view text) {
   return point != utf::illegal && point != utf::incomplete;
 }
 
-// The usual mistakes by what stands at the place and before it.
+// Returns the error for a parse failure at offset `at`. It recognizes common mistakes by the character there and the
+// one before it.
 Fault fault_at(std::string_view text, std::size_t at) {
   const char c = text[at];
   const auto before = at == 0 ? std::string_view::npos : text.find_last_not_of(blanks, at - 1);
@@ -97,8 +99,9 @@ Fault fault_at(std::string_view text, std::size_t at) {
 std::string describe(std::string_view text, const Fault& fault) {
   const std::string_view before = text.substr(0, fault.at);
   const auto line = std::count(before.begin(), before.end(), '\n') + 1;
-  const std::string_view in_line = before.substr(before.rfind('\n') + 1);  // npos + 1 is 0
-  // As editors count: characters, not bytes.
+  // On the first line, rfind() returns npos, and npos + 1 wraps to 0.
+  const std::string_view in_line = before.substr(before.rfind('\n') + 1);
+  // Count the column in characters rather than bytes, as editors do.
   const auto column = std::count_if(in_line.begin(), in_line.end(), [](char c) { return (c & 0xc0) != 0x80; }) + 1;
   return "line " + std::to_string(line) + ", column " + std::to_string(column) + ": " + fault.text;
 }

@@ -1,6 +1,8 @@
-// JSON files as people save them: in UTF-8 or UTF-16, with or without a byte-order mark, with any line ends. An error
-// names its line and column, what is wrong there, and what to do. For files that people write (options, peers); what
-// programs send is read by stricter readers. Pure, any thread. The caller bounds the size.
+// These functions parse hand-written JSON files, such as the options file and the peers file. They accept UTF-8 and
+// UTF-16, with or without a byte-order mark, and with any line endings. An error message gives the line and column, the
+// mistake, and how to fix it. JSON that programs send goes through stricter parsers.
+//
+// The functions are pure and may be called from any thread. The caller must limit the size of the input.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -11,17 +13,20 @@
 
 namespace whitewater::base {
 
-// The same text in UTF-8 without a byte-order mark. UTF-16 is known by its mark, or by the NUL beside the first
-// character. Anything else stays as it is: parse_json says where it is wrong.
+// Converts a file's content to UTF-8 without a byte-order mark. UTF-16 is detected by its byte-order mark, or by a NUL
+// byte in the first character. Any other input is returned unchanged, and parse_json() reports invalid bytes in it.
 [[nodiscard]] std::string to_utf8(std::string_view file);
 
 struct JsonText {
   boost::json::value value;
-  std::string problem;  // empty, or "line 3, column 9: JSON has no comments: delete this one"
+  // An error message such as "line 3, column 9: JSON has no comments: delete this one", or an empty string on success.
+  std::string problem;
 };
-// `text` as to_utf8 gives it. Lists and objects may be nested `depth_max` deep.
+// Parses `text`, which must be the output of to_utf8(). Arrays and objects may be nested at most `depth_max` levels
+// deep.
 [[nodiscard]] JsonText parse_json(std::string_view text, std::size_t depth_max);
-// The keys that the outermost object has more than once; a parsed object keeps only the last value. `text` is valid JSON.
+// Returns the keys that occur more than once in the outermost object of `text`, which must be valid JSON. A parsed
+// object cannot show them, because it keeps only the last value.
 [[nodiscard]] std::set<std::string> repeated_keys(std::string_view text);
 
 }  // namespace whitewater::base

@@ -1,5 +1,5 @@
-// Structured log lines. Pure code gets a LogSink by reference and knows neither where lines go nor what time it is;
-// the server's sink prints them as JSON or text.
+// This file defines structured log lines. Code without I/O writes them to a LogSink, and so needs to know neither their
+// destination nor the time. The server's sink prints them as JSON or text.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,12 @@ namespace whitewater::base {
 
 enum class LogLevel : std::uint8_t { debug, info, warn, error };
 
-// Its lines say who changed members, users or rights. They are written at every log level.
+// The component name of audit log lines, which record who changed members, users or permissions. They are written at
+// every log level.
 inline constexpr std::string_view audit_component = "audit";
 
 struct LogField {
-  std::string key;  // snake_case
+  std::string key;  // The field's name, in snake_case.
   std::string value;
 
   LogField(std::string_view k, std::string_view v) : key(k), value(v) {}
@@ -25,8 +26,9 @@ struct LogField {
 
 struct LogLine {
   LogLevel level = LogLevel::info;
-  std::string_view component;  // "raft", "log", "dns", ...
-  std::string message;         // one sentence without a full stop: what happened and, for a problem, the next step
+  std::string_view component;  // The subsystem that logs the line, such as "raft", "log" or "dns".
+  // One sentence without a full stop that describes what happened and, for a problem, what to do next.
+  std::string message;
   std::vector<LogField> fields;
 };
 
@@ -35,7 +37,7 @@ class LogSink {
   virtual ~LogSink() = default;
   [[nodiscard]] virtual bool is_enabled(LogLevel level) const = 0;
   virtual void write(LogLine line) = 0;
-  // Lines that an output has not taken.
+  // Returns the number of log lines that were dropped because an output did not accept them.
   [[nodiscard]] virtual std::uint64_t dropped_lines() const { return 0; }
 
   void info(std::string_view component, std::string message, std::vector<LogField> fields = {}) {
@@ -49,7 +51,7 @@ class LogSink {
   }
 };
 
-// Drops every line.
+// A LogSink that discards every line.
 class NullLogSink final : public LogSink {
  public:
   [[nodiscard]] bool is_enabled(LogLevel) const override { return false; }

@@ -1,4 +1,5 @@
-// Integers that fill a whole text: no blanks, no plus sign, nothing behind them. Pure, any thread.
+// These functions parse a string that consists of exactly one integer, without whitespace, a plus sign or trailing
+// characters. They are pure and may be called from any thread.
 #pragma once
 
 #include <charconv>
@@ -8,7 +9,7 @@
 
 namespace whitewater::base {
 
-// Nothing for another text, and for a number that T cannot hold.
+// Parses all of `text` as an integer. Returns nullopt if it is not an integer or does not fit into T.
 template <class T>
 [[nodiscard]] std::optional<T> parse_number(std::string_view text, int radix = 10) {
   T number = 0;
@@ -16,7 +17,8 @@ template <class T>
   return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
 }
 
-// The number in a name like MANIFEST-000012 or 000034.sst.
+// Returns the number between `prefix` and `suffix` in a name such as MANIFEST-000012 or 000034.sst, or nullopt if the
+// name does not match.
 template <class T = std::uint64_t>
 [[nodiscard]] std::optional<T> number_between(std::string_view prefix, std::string_view name, std::string_view suffix) {
   if (name.size() < prefix.size() + suffix.size()) return std::nullopt;

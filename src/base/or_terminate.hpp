@@ -1,5 +1,6 @@
-// For work that must not be left half done: an exception out of it ends the process at once, before any other code sees
-// what it has left behind. A member then logs the cause and exits with its code (server/fail_stop.hpp). Any thread.
+// or_terminate() runs work that must not be left half done. If the work throws, the process terminates at once, before
+// other code can see the inconsistent state. A member then logs the cause and exits with the matching exit code
+// (server/fail_stop.hpp). It may be called from any thread.
 #pragma once
 
 #include <exception>
@@ -7,7 +8,8 @@
 
 namespace whitewater::base {
 
-// Not `noexcept` alone: some compilers then hide the exception from the handler of std::terminate.
+// Runs `work`, and calls std::terminate if it throws. The explicit catch is needed because, with `noexcept` alone, some
+// compilers hide the exception from the terminate handler.
 template <class Work>
 decltype(auto) or_terminate(Work&& work) noexcept {
   try {

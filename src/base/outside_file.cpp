@@ -16,8 +16,8 @@ using Clock = std::chrono::steady_clock;
 
 constexpr Duration hanging_after = seconds(5);
 
-// A thread that hangs cannot be ended, so the threads are detached and this is never destroyed. A path has one read at a time,
-// which bounds their number.
+// A pool of threads that read files. A hung thread cannot be stopped, so the threads are detached and the pool is never
+// destroyed. Each path has at most one read in progress, which bounds the number of threads.
 class Readers {
  public:
   FileText read(const std::string& path, Duration patience, std::function<FileText()> read) {
@@ -35,7 +35,7 @@ class Readers {
  private:
   struct File {
     std::optional<FileText> last;
-    std::optional<Clock::time_point> asked_at;  // while a read is under way
+    std::optional<Clock::time_point> asked_at;  // The start time of the read in progress, or nullopt if there is none.
   };
   struct Job {
     File* file;
@@ -73,7 +73,7 @@ class Readers {
   std::condition_variable answered_;
   std::map<std::string, File> files_;
   std::deque<Job> jobs_;
-  std::size_t idle_threads_ = 0;  // for which no job waits
+  std::size_t idle_threads_ = 0;  // The number of idle threads that no queued job has claimed yet.
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
-// Files outside the data directory that a running member reads again: options, certificates, tokens, /etc/hosts. Their
-// mount may hang, so another thread reads them, and the caller waits only for a while. Any thread.
+// These functions read the files outside the data directory that a running member reloads, such as options,
+// certificates, tokens and /etc/hosts. Their mount may hang, so a background thread reads them, and the caller waits
+// only for a limited time. They may be called from any thread.
 #pragma once
 
 #include <functional>
@@ -10,15 +11,17 @@
 
 namespace whitewater::base {
 
-// How long a reactor's thread waits, and how long a thread that has nothing else to do.
+// The timeouts for reading a file: a short one for event loop (reactor) threads, and a longer one for worker threads
+// that have nothing else to do.
 inline constexpr Duration reactor_patience = milliseconds(50);
 inline constexpr Duration worker_patience = seconds(1);
 
-// What `read` gives for this path. If that takes longer than `patience`, or an earlier read has not ended, it is what the last
-// read gave. After some seconds `problem` then says that the file does not answer. The first read of a path is waited for
-// that long. `read` may outlive the call.
+// Runs `read` on a background thread and returns its result. If that takes longer than the timeout `patience`, or an
+// earlier read of `path` is still stuck, returns the result of the last completed read instead. Once a read has hung
+// for five seconds, `problem` reports that. The first read of a path has no earlier result, so it waits up to those
+// five seconds. `read` may outlive this call.
 [[nodiscard]] FileText read_outside(const std::string& path, Duration patience, std::function<FileText()> read);
-// The same with read_small_file().
+// Reads the file at `path` with read_small_file() on a background thread, with the timeout behaviour of read_outside().
 [[nodiscard]] FileText read_outside_file(const std::string& path, std::size_t bytes_max,
                                          Duration patience = reactor_patience);
 

@@ -1,5 +1,5 @@
-// Protobuf's wire format, field by field, for what generated classes cannot do: look into a message without copying it,
-// and write one in parts. Pure, any thread.
+// These functions read and write protobuf's wire format field by field. They do what the generated classes cannot:
+// inspect a message without copying it, and write a message in parts. They are pure and may be called from any thread.
 #pragma once
 
 #include <bit>
@@ -15,8 +15,9 @@ enum class WireType : std::uint8_t { varint, fixed64, bytes, group_begin, group_
 struct WireField {
   std::uint32_t number = 0;
   WireType type = WireType::varint;
-  std::uint64_t integer = 0;  // a varint; else zero
-  std::string_view bytes{};   // within the message; empty unless the field has a length
+  std::uint64_t integer = 0;  // The value of a varint field. It is zero for other wire types.
+  // The content of a length-delimited field, pointing into the message. It is empty for other wire types.
+  std::string_view bytes{};
 };
 
 [[nodiscard]] constexpr std::size_t varint_bytes(std::uint64_t value) {
@@ -32,26 +33,28 @@ inline void append_tag(std::string& out, std::uint32_t number, WireType type) {
   append_varint(out, number << 3U | static_cast<std::uint32_t>(type));
 }
 
-// Leaves out a zero, as protobuf does.
+// Appends a varint field. A value of zero is omitted, as in protobuf.
 inline void append_field(std::string& out, std::uint32_t number, std::int64_t integer) {
   if (integer == 0) return;
   append_tag(out, number, WireType::varint);
   append_varint(out, static_cast<std::uint64_t>(integer));
 }
 
-// What stands before the content of a field that has a length.
+// Appends the tag and the length of a length-delimited field. The caller appends the content.
 inline void append_length(std::string& out, std::uint32_t number, std::size_t size_bytes) {
   append_tag(out, number, WireType::bytes);
   append_varint(out, size_bytes);
 }
 
-// Also writes what is empty, which may be a message.
+// Appends a length-delimited field. The field is written even if `bytes` is empty, because it may be an empty
+// submessage.
 inline void append_field(std::string& out, std::uint32_t number, std::string_view bytes) {
   append_length(out, number, bytes.size());
   out += bytes;
 }
 
-// The same three for a writer that knows the size beforehand. Each returns where it has ended.
+// put_varint(), put_field() and put_length() work like the append_ functions, but write into a buffer that the caller
+// has sized in advance. Each returns the position after the bytes that it wrote.
 [[nodiscard]] inline char* put_varint(char* to, std::uint64_t value) {
   for (; value >= 0x80; value >>= 7U) *to++ = static_cast<char>(value | 0x80U);
   *to++ = static_cast<char>(value);
@@ -66,7 +69,8 @@ inline void append_field(std::string& out, std::uint32_t number, std::string_vie
   return put_varint(put_varint(to, number << 3U | static_cast<std::uint32_t>(WireType::bytes)), size_bytes);
 }
 
-// Nothing when `wire` ends within the number, or the number has more than ten bytes.
+// Removes a varint from the front of `wire` and returns it. Returns nullopt if the varint is truncated or longer than
+// ten bytes.
 [[nodiscard]] inline std::optional<std::uint64_t> take_varint(std::string_view& wire) {
   std::uint64_t value = 0;
   for (unsigned shift = 0; shift < 64 && !wire.empty(); shift += 7) {
@@ -78,7 +82,8 @@ inline void append_field(std::string& out, std::uint32_t number, std::string_vie
   return std::nullopt;
 }
 
-// Nothing unless `wire` begins with a whole field.
+// Removes one field from the front of `wire` and returns it. Returns nullopt if `wire` does not begin with a complete,
+// valid field.
 [[nodiscard]] inline std::optional<WireField> take_field(std::string_view& wire) {
   const auto tag = take_varint(wire);
   if (!tag) return std::nullopt;
@@ -99,8 +104,8 @@ inline void append_field(std::string& out, std::uint32_t number, std::string_vie
   return field;
 }
 
-// False unless all bytes are whole fields. Fields in a group are left out: no message here has groups, so protobuf skips
-// them too.
+// Calls `visit` for each field of `message`, and returns false if the message is malformed. Fields inside groups are
+// skipped. Protobuf's parser skips them too, because none of the messages used here defines a group.
 template <class Visit>
 [[nodiscard]] bool for_each_field(std::string_view message, const Visit& visit) {
   int open_groups = 0;

@@ -1,6 +1,6 @@
-// Rng: a small deterministic random generator, passed by value into pure code. Same seed, same sequence, on every
-// platform. Source: Sebastiano Vigna, SplitMix64. Not for secrets or identities (the server draws those from
-// getrandom).
+// Rng is a small deterministic random generator (SplitMix64, by Sebastiano Vigna) that is passed by value into pure
+// code. The same seed gives the same sequence on every platform. Do not use it for secrets or ids; the server takes
+// those from getrandom.
 #pragma once
 
 #include <cstdint>
@@ -20,13 +20,13 @@ class Rng {
     z = (z ^ (z >> 27)) * 0x94d049bb133111ebULL;
     return z ^ (z >> 31);
   }
-  // Uniform in [low, high]; both ends included.
+  // Returns a uniformly distributed number between `low` and `high`, both inclusive.
   std::uint64_t in_range(std::uint64_t low, std::uint64_t high) {
     WW_ASSERT(low <= high);
     const std::uint64_t span = high - low + 1;
     return span == 0 ? next() : low + next() % span;
   }
-  // True with the chance `numerator` / `denominator`.
+  // Returns true with the probability `numerator` / `denominator`.
   bool chance(std::uint64_t numerator, std::uint64_t denominator) { return in_range(1, denominator) <= numerator; }
 
  private:

@@ -1,4 +1,5 @@
-// SHA-256 of bytes that are there at once or arrive in pieces, by OpenSSL. Pure; any thread.
+// This file computes SHA-256 with OpenSSL, either in one call or incrementally. It does no I/O and may be used from any
+// thread.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +19,7 @@ class Sha256 {
   Sha256();
 
   void add(std::string_view bytes);
-  // Once, at the end.
+  // Returns the digest of all added bytes. Call it only once, after the last add().
   [[nodiscard]] std::string take_digest();
 
  private:
@@ -26,7 +27,7 @@ class Sha256 {
 };
 
 [[nodiscard]] std::string sha256(std::string_view bytes);
-// The first 64 bits of the digest, as an id. Never 0, which means "none".
+// Returns the first 64 bits of the SHA-256 digest, for use as an id. The result is never 0, because 0 means "no id".
 [[nodiscard]] std::uint64_t id_by_sha256(std::string_view bytes);
 
 }  // namespace whitewater::base

@@ -1,5 +1,6 @@
-// SharedCount: a number that several threads change or read. It orders nothing else: use it for statistics, and for limits
-// that a moment's lag does not harm. A copy has the value of that moment.
+// SharedCount is an atomic counter that several threads may change or read. It uses relaxed memory ordering, so use it
+// only for statistics and for limits that tolerate a slightly stale value. Copying it takes a snapshot of the current
+// value.
 #pragma once
 
 #include <atomic>
@@ -21,7 +22,7 @@ class SharedCount {
   operator std::uint64_t() const {
     return value_.load(std::memory_order_relaxed);
   }  // NOLINT(google-explicit-constructor)
-  // Sums wrap around, so adding a difference of unsigned numbers subtracts.
+  // The addition wraps around, so adding an unsigned difference that has underflowed decreases the count correctly.
   void operator+=(std::uint64_t more) { value_.fetch_add(more, std::memory_order_relaxed); }
   void operator-=(std::uint64_t less) { value_.fetch_sub(less, std::memory_order_relaxed); }
   void operator++() { *this += 1; }
@@ -31,7 +32,7 @@ class SharedCount {
   std::atomic<std::uint64_t> value_;
 };
 
-// Counts one while it lives.
+// A guard that increments a SharedCount on construction and decrements it on destruction.
 class Counted {
  public:
   explicit Counted(SharedCount& count) : count_(count) { ++count_; }

@@ -29,7 +29,7 @@ int write_file(const std::string& path, std::string_view bytes, Sync sync) {
 }  // namespace
 
 FileText read_small_file(const std::string& path, std::size_t bytes_max) {
-  // Does not block when this path is a pipe.
+  // O_NONBLOCK keeps open() from blocking if the path is a named pipe.
   const UniqueFd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (!fd.is_open()) return {"", error_text()};
   FileText file;

@@ -1,5 +1,5 @@
-// Small files of the local system, read or replaced as a whole. Each call blocks until the disk has answered; a running
-// member reads the files of other mounts by outside_file.hpp. Any thread.
+// These functions read or replace a small local file in one piece. Each call blocks on the disk, so a running member
+// uses outside_file.hpp for files on other mounts. They may be called from any thread.
 #pragma once
 
 #include <cstdint>
@@ -10,15 +10,17 @@
 
 namespace whitewater::base {
 
-// The text of a regular file of at most `bytes_max`; otherwise `problem` says why not.
+// Returns the content of a regular file of at most `bytes_max` bytes. On failure, the result's `problem` gives the
+// reason.
 [[nodiscard]] FileText read_small_file(const std::string& path, std::size_t bytes_max);
 
-// Makes the names in a folder durable. 0 or an errno.
+// Syncs a directory, which makes its entries durable. Returns 0 or an errno.
 [[nodiscard]] int sync_directory(const std::string& path);
 
 enum class Sync : std::uint8_t { no, yes };
-// Writes NAME.new, for its owner alone, and renames it. With Sync::yes the file is synced before the rename and the
-// folder after it, so that a crash at any moment leaves the whole old content or the whole new one. 0 or an errno.
+// Replaces a file atomically, by writing `name`.new with mode 0600 and renaming it. With Sync::yes, the file is synced
+// before the rename and the directory after it, so a crash leaves either the complete old content or the complete new
+// content. Returns 0 or an errno.
 [[nodiscard]] int replace_file(const std::string& directory, const std::string& name, std::string_view bytes,
                                Sync sync = Sync::yes);
 

@@ -1,4 +1,5 @@
-// Symptom: why a member that runs serves its clients much worse than the others do (docs/decisions/0026). Pure.
+// A Symptom is the reason why a running member serves its clients much worse than the other members do
+// (docs/decisions/0026).
 #pragma once
 
 #include <array>
@@ -7,17 +8,19 @@
 
 namespace whitewater::base {
 
-// The numbers are those of the peer protocol.
+// The numeric values are sent in the peer protocol, so they must not change.
 enum class Symptom : std::uint8_t { none, cut_off, slow, slow_link, disk_stalled, behind, entries_lost };
 
 struct SymptomRow {
   Symptom symptom;
-  std::string_view name;  // in metrics and JSON
-  std::string_view text;  // follows the member's name
-  bool lingers;           // the symptom outlasts its cause for a while, because the member's clients may be the cause
+  std::string_view name;  // The symptom's name in metrics and JSON.
+  std::string_view text;  // A description that is printed after the member's name to form a sentence.
+  // Whether the symptom is still reported for a while after its cause has ended, because the member's own clients may
+  // be the cause.
+  bool lingers;
 };
 
-// In the order of Symptom.
+// One row per Symptom, in the order of the enum.
 inline constexpr auto symptoms = std::to_array<SymptomRow>({
     {Symptom::none, "", "is well", false},
     {Symptom::cut_off, "cut_off", "is cut off from the majority or from its leader", false},

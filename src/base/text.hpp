@@ -1,5 +1,5 @@
-// Texts as people and other programs write them: with blanks around them, and with ASCII letters in either case. Pure,
-// any thread. Other letters have no case here.
+// This file has string helpers for input that may have surrounding whitespace or mixed case. Case conversion applies
+// only to ASCII letters. The functions are pure and may be called from any thread.
 #pragma once
 
 #include <algorithm>
@@ -14,7 +14,7 @@ namespace whitewater::base {
   return std::ranges::equal(left, right, [](char a, char b) { return lower(a) == lower(b); });
 }
 
-// Without the blanks around it, line ends among them.
+// Returns `text` without leading and trailing `blanks`, which by default are spaces, tabs and line endings.
 [[nodiscard]] constexpr std::string_view trimmed(std::string_view text, std::string_view blanks = " \t\r\n") {
   const auto first = text.find_first_not_of(blanks);
   if (first == std::string_view::npos) return {};
@@ -25,14 +25,15 @@ namespace whitewater::base {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-// The first key behind all keys with this prefix. Empty if there is none.
+// Returns the smallest key that is greater than all keys with this prefix, or an empty string if no such key exists.
 [[nodiscard]] inline std::string end_of_prefix(std::string prefix) {
   while (prefix.ends_with('\xff')) prefix.pop_back();
   if (!prefix.empty()) prefix.back() = static_cast<char>(static_cast<unsigned char>(prefix.back()) + 1);
   return prefix;
 }
 
-// For keys and names, which may hold any bytes: each byte that is not plain becomes \xNN.
+// Returns `text` with each byte that `is_plain` rejects replaced by \xNN. This is used to print keys and names, which
+// may hold arbitrary bytes.
 [[nodiscard]] inline std::string hex_escaped(std::string_view text, bool (*is_plain)(unsigned char)) {
   constexpr std::string_view digits = "0123456789abcdef";
   std::string out;

@@ -1,4 +1,5 @@
-// Time as a value. Pure code never asks for the time: the loop around it passes an Instant in.
+// This file defines time as plain values. Code without I/O never reads a clock; the event loop that calls it passes in
+// an Instant.
 #pragma once
 
 #include <chrono>
@@ -12,7 +13,7 @@ using std::chrono::microseconds;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// For reports and log lines. `time` is not negative.
+// Converts `time`, which must not be negative, to milliseconds (rounded down) for reports and log lines.
 [[nodiscard]] constexpr std::uint64_t whole_ms(Duration time) {
   return static_cast<std::uint64_t>(time / milliseconds(1));
 }

@@ -7,7 +7,8 @@ namespace {
 
 constexpr std::uint64_t ns_per_s = 1'000'000'000;
 constexpr std::uint64_t rate_max = 1'000'000'000'000;
-constexpr std::size_t take_bytes_max = 1UL << 30;  // times ns_per_s it still fits 64 bits
+// The limit for one take(), chosen so that its product with ns_per_s fits into 64 bits.
+constexpr std::size_t take_bytes_max = 1UL << 30;
 
 }  // namespace
 
@@ -24,7 +25,7 @@ void TokenBucket::set_rate(std::uint64_t rate_bytes_per_s) {
 
 Duration TokenBucket::cost(std::size_t size_bytes) const {
   WW_ASSERT(size_bytes <= take_bytes_max);
-  // Rounded up: a long run of small pieces is not faster than the rate.
+  // Round up, so that many small takes cannot exceed the rate.
   return Duration((size_bytes * ns_per_s + rate_bytes_per_s_ - 1) / rate_bytes_per_s_);
 }
 

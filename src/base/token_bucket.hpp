@@ -1,5 +1,6 @@
-// TokenBucket: a rate limit in bytes per second with a bounded burst. Pure: the time comes in. It keeps the instant up
-// to which everything taken is paid for instead of a level, so that nothing is rounded away by frequent calls.
+// TokenBucket is a rate limiter in bytes per second with a bounded burst. The caller passes in the time. Instead of a
+// token count, it stores the time at which all bytes taken so far are paid for, so that frequent calls lose nothing to
+// rounding.
 #pragma once
 
 #include <cstddef>
@@ -11,14 +12,16 @@ namespace whitewater::base {
 
 class TokenBucket {
  public:
-  // 1 B/s to 1 TB/s; a burst of at most 1 GiB.
+  // The rate must be between 1 B/s and 1 TB/s, and the burst must be at most 1 GiB.
   TokenBucket(std::uint64_t rate_bytes_per_s, std::size_t burst_bytes);
 
-  // How long to wait from `now` before these bytes may go; zero within the burst. At most 1 GiB at once. A caller whose
-  // clock steps back waits for longer, never less.
+  // Takes `size_bytes` (at most 1 GiB) from the bucket, and returns how long after `now` the caller must wait before it
+  // uses them. Returns zero while the burst allowance lasts. If the caller's clock steps back, the wait gets longer,
+  // never shorter.
   [[nodiscard]] Duration take(std::size_t size_bytes, Instant now);
 
-  // For the bytes that are taken from now on. A pause earns as much time as before.
+  // Changes the rate for the bytes that are taken from now on. The burst allowance keeps its duration, so its size in
+  // bytes scales with the rate.
   void set_rate(std::uint64_t rate_bytes_per_s);
   [[nodiscard]] std::uint64_t rate() const { return rate_bytes_per_s_; }
 

@@ -1,4 +1,4 @@
-// UniqueFd: owns a file descriptor and closes it. Any thread.
+// UniqueFd owns a file descriptor and closes it on destruction. It may be used on any thread.
 #pragma once
 
 #include <unistd.h>
@@ -21,7 +21,7 @@ class UniqueFd {
   }
   ~UniqueFd() { close(); }
   [[nodiscard]] int get() const { return fd_; }
-  // The caller closes it.
+  // Gives up ownership and returns the descriptor, which the caller must close.
   [[nodiscard]] int release() { return std::exchange(fd_, -1); }
   [[nodiscard]] bool is_open() const { return fd_ >= 0; }
 

@@ -1,4 +1,4 @@
-// The URLs by which etcd's API names members. Pure.
+// These pure functions handle the peer URLs and client URLs by which etcd's API refers to members.
 #pragma once
 
 #include <algorithm>
@@ -11,7 +11,8 @@
 
 namespace whitewater::base {
 
-// Of one member's peer URLs, and of its client URLs.
+// The limits on the number and the total size of one member's URLs. They apply separately to its peer URLs and its
+// client URLs.
 inline constexpr std::size_t urls_max = 16;
 inline constexpr std::size_t urls_bytes_max = 1536;
 
@@ -23,7 +24,8 @@ inline constexpr std::size_t urls_bytes_max = 1536;
 
 [[nodiscard]] inline bool has_scheme(std::string_view url) { return url.find("://") != std::string_view::npos; }
 
-// "https://a:2380/" is a:2380, and "a" is a:8090. Nothing for a scheme other than http and https.
+// Returns the "host:port" of a URL: "https://a:2380/" gives "a:2380", and "a" gives "a:8090". Returns nullopt if the
+// URL is malformed or has a scheme other than http or https.
 [[nodiscard]] inline std::optional<std::string> address_of_url(std::string_view url) {
   if (url.starts_with("http://") || url.starts_with("https://")) url.remove_prefix(url.find('/') + 2);
   while (url.ends_with('/')) url.remove_suffix(1);

@@ -11,10 +11,11 @@ namespace {
 
 struct Character {
   std::string_view bytes;
-  std::optional<std::uint32_t> point;  // nothing: it is one byte that is no UTF-8
+  // The code point, or nullopt if `bytes` is a single byte that is not valid UTF-8.
+  std::optional<std::uint32_t> point;
 };
 
-// Takes the first character off `text`, which is not empty.
+// Removes the first character from `text`, which must not be empty, and returns it.
 Character take_character(std::string_view& text) {
   const std::size_t size = static_cast<unsigned char>(text.front()) < 0x80 ? 1 : utf8_sequence_length(text);
   const std::string_view bytes = text.substr(0, std::max<std::size_t>(size, 1));
@@ -26,7 +27,8 @@ std::string as_hex_escapes(std::string_view bytes) {
   return hex_escaped(bytes, [](unsigned char) { return false; });
 }
 
-// The controls of ASCII and of Latin-1, and the marks that turn the direction of a text.
+// Returns whether `point` is an ASCII or Latin-1 control character, or a bidirectional control that changes the
+// direction of text.
 bool is_control(std::uint32_t point) {
   return point < 0x20 || (point >= 0x7F && point < 0xA0) || (point >= 0x202A && point <= 0x202E) ||
          (point >= 0x2066 && point <= 0x2069);
@@ -36,7 +38,8 @@ bool is_control(std::uint32_t point) {
 
 std::size_t utf8_sequence_length(std::string_view text) {
   const auto byte = [&text](std::size_t i) -> unsigned {
-    return i < text.size() ? static_cast<unsigned char>(text[i]) : 0;  // 0 is never a continuation byte
+    // Past the end, return 0, which is never a continuation byte.
+    return i < text.size() ? static_cast<unsigned char>(text[i]) : 0;
   };
   const auto continues = [&byte](std::size_t i) { return (byte(i) & 0xc0) == 0x80; };
   const unsigned lead = byte(0);
@@ -94,7 +97,8 @@ std::string printable_json(std::string_view json) {
   while (!json.empty()) {
     const auto [bytes, decoded] = take_character(json);
     const std::uint32_t point = decoded.value_or(0xFFFF);
-    // Beyond U+FFFF, JSON would need a surrogate pair, which YAML does not read. No control lies there.
+    // Characters above U+FFFF stay unescaped, because JSON would need a surrogate pair, which YAML parsers do not
+    // accept. None of them is a control character.
     if (point < 0x7F || point > 0xFFFF || is_printable(point)) {
       out += bytes;
       continue;

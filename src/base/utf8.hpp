@@ -1,4 +1,5 @@
-// The rules of UTF-8 that JSON, quoted texts and printed keys share. Pure, any thread.
+// This file has the UTF-8 helpers that are shared by JSON, quoted strings and the printing of keys. They are pure and
+// may be called from any thread.
 #pragma once
 
 #include <cstddef>
@@ -8,21 +9,23 @@
 
 namespace whitewater::base {
 
-// Length of the well-formed sequence (no overlong form, no surrogate, up to U+10FFFF: Unicode 15, table 3-7) at the
-// start of `text`, which begins with a byte over 0x7f; 0 when it is malformed or cut.
+// Returns the length of the UTF-8 sequence at the start of `text`, whose first byte must be above 0x7f. Returns 0 if
+// the sequence is truncated or malformed. Overlong forms, surrogates and code points above U+10FFFF are malformed
+// (Unicode 15, table 3-7).
 [[nodiscard]] std::size_t utf8_sequence_length(std::string_view text);
-// Of a whole well-formed sequence, or of one byte up to 0x7f.
+// Returns the code point of `sequence`, which must be one complete, well-formed UTF-8 sequence or a single ASCII byte.
 [[nodiscard]] std::uint32_t code_point_of(std::string_view sequence);
-// Not so: controls, blanks other than the space, marks without a shape, and private use. Code points that Unicode has not
-// assigned count as printable.
+// Returns false for control characters, whitespace other than the space, invisible formatting characters and
+// private-use code points. Unassigned code points count as printable.
 [[nodiscard]] bool is_printable(std::uint32_t point);
 
-// A key as people read it: a backslash, and each byte of what is not printable, becomes \xNN. No two keys get the same text,
-// and none can steer a terminal.
+// Formats a key for display, replacing each backslash and each byte of an unprintable character by \xNN. Different keys
+// always give different strings, and the result cannot control a terminal.
 [[nodiscard]] std::string key_text(std::string_view key);
-// Control characters other than `kept`, and bytes that are no UTF-8, become \xNN, so that a terminal obeys none.
+// Returns `text` with invalid UTF-8 bytes, and control characters other than those in `kept`, replaced by \xNN, so that
+// a terminal does not interpret them.
 [[nodiscard]] std::string escape_controls(std::string_view text, std::string_view kept = {});
-// Returns the same JSON with \uNNNN for each character that a terminal would obey or hide.
+// Returns equivalent JSON in which each character that a terminal would interpret or hide is escaped as \uNNNN.
 [[nodiscard]] std::string printable_json(std::string_view json);
 
 // Returns whether the value is UTF-8 without a zero byte.
