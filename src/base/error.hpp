@@ -35,7 +35,8 @@ enum class Errc {
   limit_exceeded,       // A length exceeds its limit.
   wrong_cluster,        // The peer belongs to another cluster.
   wrong_receiver,       // The frame was meant for another member.
-  stale_incarnation,    // The peer is an older run of a member that has restarted since.
+  // The member's incarnation is outdated: it is an older run of that member, or it runs on a copied disk.
+  stale_incarnation,
   cancelled,
   connection_lost,  // The connection closed before a response arrived.
   not_found,        // The name or record does not exist. From DNS, this is never taken to mean that there are no peers.
@@ -44,7 +45,7 @@ enum class Errc {
   // request can be retried.
   change_in_progress,
   learner_not_ready,  // The learner has not caught up with the leader yet.
-  member_exists,      // The member is already in the configuration, in the requested role.
+  member_exists,      // The member is already in the configuration, or already has the requested role.
   member_not_found,   // The member is not in the configuration, or does not have the role that the change expects.
   not_needed,         // The receiver already has the data that was offered.
   no_voters,          // The membership change would leave no voter.

@@ -19,13 +19,13 @@
 namespace whitewater::log {
 namespace {
 
-// Magic numbers that linux/magic.h does not have.
+// The following file system magic numbers are missing from linux/magic.h.
 constexpr std::uint64_t cifs_magic = 0xff534d42;
 constexpr std::uint64_t ceph_magic = 0x00c36400;
 constexpr std::uint64_t xfs_magic = 0x58465342;
 constexpr std::uint64_t zfs_magic = 0x2fc12fc1;
 constexpr std::uint64_t bcachefs_magic = 0xca451a4e;
-constexpr std::uint64_t fuse_magic = 0x65735546;  // linux/magic.h defines it only since Linux 5.17
+constexpr std::uint64_t fuse_magic = 0x65735546;  // linux/magic.h defines FUSE's magic number only since Linux 5.17.
 constexpr std::uint64_t gfs2_magic = 0x01161970;
 
 // Classifies a file system by its type in mountinfo, for cases in which the magic number is not specific enough. FUSE

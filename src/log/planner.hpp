@@ -36,7 +36,7 @@ struct PlannerLimits {
   std::uint32_t segments_max = 256;  // The log's size budget, in segments. The default is 4 GiB with 16 MiB segments.
   std::uint32_t writes_in_flight_max = 4;  // The maximum number of batch writes in flight.
   // While fewer batches than this are in flight, queued records are written at once. Otherwise they wait until they
-  // fill a batch.
+  // fill a batch or enough writes complete.
   std::uint32_t eager_in_flight_max = 1;
   // The size limit of a batch. A batch exceeds it only to hold a single large entry.
   std::uint32_t group_bytes_max = 256 << 10;
@@ -130,8 +130,8 @@ class LogPlanner {
   // Like available_bytes(), but excludes the segment files that are yet to be created, because a volume that fills up
   // may have no room for them. Returns 0 only if available_bytes() is 0.
   [[nodiscard]] std::uint64_t certain_bytes() const;
-  // Returns how many bytes a full log still accepts for entries that the leader has already sent. An eighth of a
-  // segment always stays free.
+  // Returns how many bytes a full log still accepts for entries that the leader has already sent. At least an eighth of
+  // a segment stays free.
   [[nodiscard]] std::uint64_t reserve_bytes() const;
   // Returns whether queued appends are waiting for a segment to be released or added.
   [[nodiscard]] bool stalled_for_space() const { return stalled_; }
