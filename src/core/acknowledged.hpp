@@ -1,7 +1,7 @@
-// What each member is known to have acknowledged: the newest committed entry that its log held durably. A healthy log
-// never loses such an entry, so a member that lacks it runs on an older or a damaged disk. The leader learns this from
-// the answers to its appends and tells all members with its heartbeats. Plain values; Node draws the conclusions
-// (missing_entries.cpp).
+// Tracks, for each member, the newest committed entry that the member is known to have stored durably. A healthy log
+// never loses such an entry, so a member that lacks it runs on an older or a damaged disk. The leader learns these
+// entries from the responses to its appends, and sends them to all members with its heartbeats. This file has only
+// plain values; Node acts on them (missing_entries.cpp).
 #pragma once
 
 #include <map>
@@ -13,40 +13,48 @@
 
 namespace whitewater::core {
 
-// Identifies an entry. A committed entry keeps its index and term for ever.
+// Identifies a log entry by its index and term. Neither ever changes once the entry is committed.
 struct EntryId {
   Index index;
   Term term;
   bool operator==(const EntryId&) const = default;
 };
 
-// Thesis §3.6.1: the later term wins, then the longer log.
+// Returns true if a log that ends at `one` is less up to date than a log that ends at `other`. Terms are compared
+// first, then indexes (thesis §3.6.1).
 [[nodiscard]] inline bool is_older(const EntryId& one, const EntryId& other) {
   return one.term != other.term ? one.term < other.term : one.index < other.index;
 }
 
 struct Acknowledged {
   NodeId member;
-  EntryId entry;  // index 0: nothing is known
+  EntryId entry;  // The newest committed entry that `member` has acknowledged. Its index is 0 if none is known.
   bool operator==(const Acknowledged&) const = default;
 };
 
-// What one member tells another when they connect.
+// The Raft state that a member reports to a peer in the handshake. The peer uses it to detect that its own log has lost
+// entries, or that the two logs have diverged.
 struct Testimony {
-  Term term;             // the newest that it knows
-  EntryId committed;     // the newest committed entry that the sender's log holds
-  EntryId acknowledged;  // by the receiver, as far as the sender knows; index 0: nothing is known
-  EntryId last{};        // the end of the sender's log; index 0: not told
+  Term term;          // The newest term that the sender knows.
+  EntryId committed;  // The newest committed entry that the sender's log holds.
+  // The newest committed entry that the sender knows the receiver to have acknowledged. Its index is 0 if the sender
+  // knows of none.
+  EntryId acknowledged;
+  EntryId last{};  // The last entry of the sender's log. Its index is 0 if the sender did not report it.
   bool is_log_empty =
-      false;          // `last` is zero although the sender would have told it. The receiver infers this; it is not sent
-  Lineage lineage{};  // of the sender's log; without spans: not told
+      // True if `last` is zero because the sender's log is empty, and not because the sender omitted it. The receiver
+      // infers this flag; it is not sent.
+      false;
+  Lineage lineage{};  // A summary of the terms in the sender's log. It has no spans if the sender did not report it.
   bool operator==(const Testimony&) const = default;
 };
 
-// A committed entry that a member's log lacks, as others or its own notes tell.
+// A committed entry that this member's log lacks. The member learns of the entry from its peers, or from its own stored
+// record of acknowledgements.
 struct MissingEntry {
   EntryId entry;
-  bool was_acknowledged = false;  // by this member itself, so its disk is older than it was
+  // True if this member itself once acknowledged the entry, which means that its disk has gone back to an older state.
+  bool was_acknowledged = false;
   bool operator==(const MissingEntry&) const = default;
 };
 
@@ -55,13 +63,16 @@ class AcknowledgedEntries {
   AcknowledgedEntries() = default;
   explicit AcknowledgedEntries(const std::vector<Acknowledged>& known) { merge(known); }
 
-  // Keeps the newest entry of each member; `entry` must be committed.
+  // Records that `member` has acknowledged `entry`, unless a newer entry is already recorded for it. `entry` must be
+  // committed.
   void note(NodeId member, EntryId entry);
   void merge(const std::vector<Acknowledged>& known);
-  // Takes over a leader's list. It names every member of the configuration, so members that it lacks are forgotten.
+  // Merges the list from a leader's heartbeat. That list covers every member of the configuration, so members that are
+  // not in it are forgotten.
   void replace_members(const std::vector<Acknowledged>& known);
   [[nodiscard]] std::optional<EntryId> of(NodeId member) const;
-  // One element for each of these members, with index 0 where nothing is known.
+  // Returns the newest acknowledged entry of each of `members`. The index is 0 for a member about which nothing is
+  // known.
   [[nodiscard]] std::vector<Acknowledged> list(const std::vector<Member>& members) const;
   [[nodiscard]] std::vector<Acknowledged> all() const;
 

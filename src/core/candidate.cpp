@@ -1,5 +1,5 @@
-// Campaigning: pre-vote (thesis §9.6), the vote itself (§3.4), and the forced campaign of a leadership transfer
-// (§3.10).
+// Implements the candidate's side of an election: the pre-vote (thesis §9.6), the real vote (§3.4), and the forced
+// campaign of a leadership transfer (§3.10).
 #include "base/assert.hpp"
 #include "core/node.hpp"
 
@@ -9,8 +9,8 @@ void Node::campaign(bool pre_vote, bool transfer) {
   WW_ASSERT(role_ != Role::leader);
   WW_ASSERT(can_campaign());
   if (!pre_vote && log_.last_index() < known_committed_) {
-    // This log lacks committed entries. A member that voted for it would lack them too, because its disk is older than
-    // it was: such votes must not make a leader.
+    // This member's log lacks committed entries, so it must not become leader. It could still win votes from members
+    // that have lost the same entries because their disks went back to an older state.
     become_follower(hard_state_.term, NodeId{});
     return;
   }
@@ -23,18 +23,20 @@ void Node::campaign(bool pre_vote, bool transfer) {
   Term asked_term = hard_state_.term.next();
   if (pre_vote) {
     role_ = Role::pre_candidate;
-    votes_[options_.id] = true;  // a pre-vote promises nothing, so it need not be durable
+    votes_[options_.id] = true;  // A pre-vote does not bind the voter, so it counts without being durable.
   } else {
     role_ = Role::candidate;
     set_term(asked_term);
     hard_state_.vote = options_.id;
-    // The requests leave while the own vote is being written; it counts when it is durable (hazard S1).
+    // The vote requests may be sent while this member's vote for itself is still being written. That vote counts only
+    // once it is durable (hazard S1).
     own_vote_pending_ = true;
     own_vote_token_ = 0;
   }
   restart_election_timer();
-  // Unless the log is durable, the requests wait for it. After a crash this member may campaign for the same term again
-  // and count a vote that was granted before: the log that the vote was granted for must have survived.
+  // If the log is not durable yet, the vote requests wait until it is. After a crash, this member may campaign for the
+  // same term again and count a vote that was granted before the crash. That is safe only if the log for which the vote
+  // was granted has survived.
   const bool is_log_durable = pending_persists_.empty() && persist_from_ > log_.last_index();
   auto& requests = pre_vote || is_log_durable ? output_.messages : output_.after_persist;
   for (const Member& member : configuration().members()) {
@@ -56,7 +58,7 @@ void Node::count_own_vote() {
 void Node::on_vote_response(const Message& message, const VoteResponse& response) {
   const bool expected_role = role_ == (response.pre_vote ? Role::pre_candidate : Role::candidate);
   if (!expected_role) return;
-  // A granted pre-vote carries the term it was asked for; one for an older campaign says nothing about this one.
+  // A granted pre-vote carries the term for which it was requested. Ignore it if it belongs to an earlier campaign.
   if (response.pre_vote && response.granted && message.term != hard_state_.term.next()) return;
   votes_.try_emplace(message.from, response.granted);
   switch (count_votes(configuration(), votes_)) {
@@ -71,8 +73,8 @@ void Node::on_vote_response(const Message& message, const VoteResponse& response
       } else if (!own_vote_pending_) {
         become_leader();
       }
-      // A candidate whose own vote is not durable yet waits for it, whatever the others answer: after a crash it would
-      // have forgotten the term and could lead it a second time.
+      // Even with a majority, a candidate does not become leader until its vote for itself is durable. Otherwise a
+      // crash could make it forget the term, and it could lead the same term a second time.
       return;
   }
 }

@@ -1,6 +1,7 @@
-// A member whose store is damaged goes on with its log alone (docs/decisions/0022). It votes and acknowledges, applies
-// nothing, and does not lead. A repair brings a store from anywhere in its log, and the entries behind that are applied
-// again, from the disk if memory has dropped them.
+// A member whose store is damaged keeps running with only its log (docs/decisions/0022). It votes and acknowledges
+// entries, but it applies nothing and does not lead. A repair installs a new store, whose applied index may lie
+// anywhere in the log. The entries after that index are then applied again, and are read from disk if they are no
+// longer in memory.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -20,7 +21,9 @@ void Node::on_store_damaged(base::Instant now) {
   }
 }
 
-// Unlike a stalled disk, a damaged store ends the leadership also when nobody can take it: such a leader cannot answer.
+// Gives up the leadership because the store is damaged: first by a leadership transfer, and otherwise by stepping down.
+// Unlike a leader with a stalled disk, this leader steps down even if there is no successor, because it cannot answer
+// clients.
 void Node::leave_damaged_store() {
   WW_ASSERT(role_ == Role::leader);
   if (transfer_target_) return;
@@ -67,7 +70,8 @@ void Node::resume_apply(Index applied) {
 
 void Node::on_read_back(std::vector<Entry> entries) {
   if (!std::exchange(is_reading_back_, false) || is_store_damaged_) return;
-  if (reading_back_from_ != applied_.next()) return;  // it was meant for an earlier store
+  // The read was started for a store that has been replaced since, so its entries are ignored.
+  if (reading_back_from_ != applied_.next()) return;
   has_unreadable_entry_ = entries.empty();
   read_back_ = std::move(entries);
 }
@@ -81,11 +85,13 @@ void Node::fill_read_back(Output& output) {
     return;
   }
   for (Entry& entry : std::exchange(read_back_, {})) {
-    // The disk may have given entries that were replaced before they were committed.
+    // The read from disk may have returned uncommitted entries that have been replaced since. Stop at the first entry
+    // that is not committed or no longer matches the log.
     if (entry.index > committed_ || !log_.matches(entry.index, entry.term)) break;
     WW_ASSERT(entry.index == applied_.next());
     applied_ = entry.index;
-    // A start without a store has not seen the configurations before its first entry in memory.
+    // A member that started without a usable store has not seen the configuration entries that precede its in-memory
+    // log. It picks them up here, as they are read from disk.
     if (entry.type == EntryType::configuration && entry.index > configurations_.front().index) {
       auto configuration = decode_configuration(entry.payload.view());
       WW_ASSERT(configuration.has_value());

@@ -1,5 +1,6 @@
-// An election that begins on evidence that the leader's process has ended, and not after a time-out (docs/decisions/0023).
-// It is the usual election, so safety does not rest on the evidence. The rules here only make one voter go first.
+// Implements fast failover: an election starts as soon as there is evidence that the leader's process has exited,
+// without waiting for the election timeout (docs/decisions/0023). It is an ordinary Raft election, so safety does not
+// depend on the evidence. The rules in this file only arrange for one voter to campaign before the others.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -34,7 +35,9 @@ void Node::on_peer_gone(base::Instant now, NodeId peer) {
   on_tick(now_);
 }
 
-// The asking voter may only have had its evidence a moment earlier.
+// Saves a pre-vote request that is ignored because this member still believes in its leader. The sender may just have
+// noticed the leader's exit a moment earlier. If this member notices it soon too, on_peer_gone() answers the saved
+// request.
 void Node::keep_pre_vote(const Message& request) {
   if (role_ == Role::follower && configuration().is_voter(request.from)) {
     std::erase_if(kept_pre_votes_, [&](const auto& kept) { return !configuration().is_voter(kept.first); });

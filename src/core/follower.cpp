@@ -1,4 +1,5 @@
-// The follower's side: appends, heartbeats, votes for others, and the answers to what it forwarded.
+// Implements the follower's side of Raft. It handles appends, heartbeats, vote requests, and the leader's responses to
+// forwarded requests.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -7,8 +8,9 @@
 namespace whitewater::core {
 namespace {
 
-// Entries must follow each other and decode: a leader of this version sends nothing else (hazard S20), and a frame of
-// another version must not reach the log.
+// Returns true if the request's entries have consecutive indexes and valid terms, and if its configuration entries
+// decode. A leader of this version always sends such entries (hazard S20). The check keeps a malformed frame from
+// another version out of the log.
 bool is_well_formed(const AppendRequest& request, Term term) {
   Index expected = request.prev_index.next();
   Term last_term = request.prev_term;
@@ -23,7 +25,8 @@ bool is_well_formed(const AppendRequest& request, Term term) {
 
 }  // namespace
 
-// For each message of the leader of this term.
+// Records contact with the leader and restarts the election timer. It is called for each append and heartbeat from the
+// leader of the current term.
 void Node::follow(NodeId leader) {
   if (role_ != Role::follower) become_follower(hard_state_.term, leader);
   leader_ = leader;
@@ -35,19 +38,20 @@ void Node::follow(NodeId leader) {
 }
 
 bool Node::is_leader_recent() const {
-  if (role_ == Role::leader) return true;  // a leader steps down by CheckQuorum, not because a candidate asks
+  // A leader steps down through CheckQuorum, never because a candidate requests its vote.
+  if (role_ == Role::leader) return true;
   return heard_leader_ && now_ - leader_contact_ < options_.election_timeout;
 }
 
-// Entries that are not durable or not applied cannot be evicted from memory. A stalled disk or a long apply must not let
-// them grow for ever.
-// Durable, uncommitted entries do not count: the entry that commits them may be the next one.
+// Returns true if the cached entries have reached their memory limit while some are not durable or wait to be applied.
+// Such entries cannot be evicted, so a stalled disk or a long apply would let them grow without bound. Entries that are
+// durable but uncommitted do not trigger the limit, because the next entry may be the one that commits them.
 bool Node::is_memory_full() const {
   return (log_.durable_index() < log_.last_index() || (is_apply_busy_ && applied_ < committed_)) &&
          log_.cached_bytes() >= options_.cache_bytes_max + options_.uncommitted_bytes_max;
 }
 
-// Thesis §3.5, receiver of AppendEntries.
+// Handles an AppendEntries request from the leader (thesis §3.5).
 void Node::on_append(const Message& message, AppendRequest request) {
   WW_ASSERT_MSG(role_ != Role::leader, "two leaders in one term");
   if (!is_well_formed(request, message.term)) return;
@@ -60,7 +64,8 @@ void Node::on_append(const Message& message, AppendRequest request) {
   known_committed_ = std::max(known_committed_, request.commit);
 
   if (request.prev_index < committed_ && request.prev_index.next() < log_.first_index()) {
-    // The follower has committed these entries and released some of them. Committed entries match the leader's.
+    // The request starts at entries that this follower has committed and already dropped from its log. Committed
+    // entries always match the leader's, so acknowledge everything up to the commit index.
     send_after_persist(message.from, hard_state_.term, AppendResponse{false, committed_, Index(0), Term(0)});
     return;
   }
@@ -75,12 +80,15 @@ void Node::on_append(const Message& message, AppendRequest request) {
   const Index last_new = request.prev_index + request.entries.size();
   for (Entry& entry : request.entries) {
     if (log_.matches(entry.index, entry.term)) continue;
-    if (entry.index <= fetched_commit_) return;  // this leader was deposed, and has not heard of that yet
+    // The entry conflicts with a committed entry that was fetched from another member. So the sender is a deposed
+    // leader that does not know it yet.
+    if (entry.index <= fetched_commit_) return;
     if (entry.index <= log_.last_index()) truncate_log(entry.index);
     append_to_log(std::move(entry));
   }
-  // A second answer for the same entries would only wake the leader. Should the first be lost, the leader asks again
-  // after a heartbeat, and that request has no news.
+  // Do not respond to a request that only advances the commit index over entries that were already acknowledged. A
+  // second acknowledgement would only wake the leader. If the first one was lost, the leader retries after a heartbeat.
+  // That retry does not advance the commit index, so it gets a response.
   const bool is_notice =
       request.entries.empty() && last_new == accepted_ &&
       std::min(std::max(request.commit, request.promised), last_new) > std::max(committed_, promised_);
@@ -97,17 +105,19 @@ void Node::on_append(const Message& message, AppendRequest request) {
 void Node::on_heartbeat(const Message& message, const Heartbeat& heartbeat) {
   WW_ASSERT_MSG(role_ != Role::leader, "two leaders in one term");
   follow(message.from);
-  // The leader cuts the commit index to the entries that it knows to match here. It may know that from before a restart
-  // of this member, which may run on an older disk now: believe it only after an append of this term has matched.
+  // The leader caps `heartbeat.commit` at the last entry that it knows to match this member's log. That knowledge may
+  // predate a restart of this member, which may now run on an older disk. So the value is trusted only after an append
+  // of this term has matched.
   if (matched_term_ == hard_state_.term && heartbeat.commit <= log_.last_index()) set_committed(heartbeat.commit);
   known_committed_ = std::max(known_committed_, heartbeat.leader_commit);
   releasable_ = std::max(releasable_, std::min(heartbeat.released, committed_));
   if (!heartbeat.acknowledged.empty()) acknowledged_.replace_members(heartbeat.acknowledged);
-  // Leaves before any write: it says only that this member follows no newer leader, which need not be durable.
+  // The response does not wait for any disk write. It only states that this member follows no newer leader, and that
+  // fact need not be durable.
   send(message.from, HeartbeatResponse{heartbeat.read_round});
 }
 
-// Thesis §3.4 and §3.6.1; for a pre-vote §9.6.
+// Grants or refuses a vote (thesis §3.4 and §3.6.1) or a pre-vote (§9.6).
 void Node::on_vote_request(const Message& message, const VoteRequest& request) {
   if (!request.pre_vote) log_ends_.on_candidate(message.from, message.term, {request.last_index, request.last_term});
   const bool is_future_pre_vote = request.pre_vote && message.term > hard_state_.term;

@@ -1,14 +1,16 @@
-// What a member does about another member that holds a different history (docs/decisions/0011). That happens when a majority
-// goes back to older copies of its disks and commits new entries while the member with the newer disk is away. Raft would
-// splice the two logs or overwrite one of them, and both hold acknowledged writes. So the two members ignore each other until
-// an operator has chosen a history. A side that is a majority goes on working.
+// Detects and handles forks, in which another member's log holds a different committed history (docs/decisions/0011). A
+// fork arises when a majority is restored from older copies of its disks and commits new entries while the member with
+// the newer disk is unreachable. Plain Raft would splice the two logs or overwrite one of them, although both hold
+// acknowledged writes. So the two members ignore each other until an operator has chosen a history. A side that has a
+// majority keeps working.
 #include <algorithm>
 
 #include "core/node.hpp"
 
 namespace whitewater::core {
 
-// The member's own note survives a restart, so it may be ahead of the commit index.
+// Returns the highest index of this log that is known to be committed. This can exceed the commit index after a
+// restart, because the record of what this member has acknowledged is stored on disk and the commit index is not.
 Index Node::surely_committed() const {
   const std::optional<EntryId> noted = acknowledged_.of(options_.id);
   return noted && log_.matches(noted->index, noted->term) ? std::max(committed_, noted->index) : committed_;
@@ -37,7 +39,8 @@ void Node::note_lineage(NodeId member, const Testimony& testimony) {
   forks_.erase(member);
 }
 
-// A fork shows only once both sides have committed an entry behind it, which may be after their handshake.
+// Compares this member's lineage again with the lineages that its peers sent in their handshakes. A fork is detectable
+// only once both sides have committed an entry after the point of divergence, which may happen after the handshake.
 void Node::look_for_forks() {
   const Lineage own = lineage();
   for (const auto& [member, told] : told_lineages_) {
@@ -46,8 +49,9 @@ void Node::look_for_forks() {
   }
 }
 
-// No rightful leader has another entry in the place of a committed one. A deposed leader may, if the entry was fetched from
-// a member that follows a later leader.
+// Records a fork and returns true if the leader's entry at `index` conflicts with a committed entry. In a single
+// history, the current leader never has such a conflict. A deposed leader can conflict with entries that were fetched
+// from a follower of a later leader, so fetched entries are exempt.
 bool Node::note_contradiction(NodeId leader, Index index, Term term) {
   const std::optional<Term> own = log_.term_at(index);
   if (!own || *own == term || index <= fetched_commit_ || index > surely_committed()) return false;
@@ -70,17 +74,21 @@ void Node::add_fork(NodeId member, Fork fork) {
   forks_.insert_or_assign(member, fork);
   log_ends_.on_gone(member);
   if (leader_ == member) become_follower(hard_state_.term, NodeId{});
-  // An entry of the other history never arrives here.
+  // Stop waiting for a missing entry that belongs to the other member's history, because this member will never receive
+  // it.
   const auto told = told_lineages_.find(member);
   if (missing_ && missing_->entry.index >= fork.index && told != told_lineages_.end() &&
       told->second.term_at(missing_->entry.index) == missing_->entry.term) {
     missing_.reset();
   }
-  // No leader may come to say what is committed, and the operator needs the store of this history to choose between the two.
+  // Advance the commit index as far as it is known, because this side of the fork may never get a leader that does so.
+  // The operator needs an up-to-date store of each history to choose between them.
   set_committed(surely_committed());
 }
 
-// A handshake tells where the sender's log ended when it dialled. Only without a leader can it not have acknowledged more since.
+// Records that `member` runs on a restored disk if its log ends before an entry that it has acknowledged. `last` comes
+// from the handshake, so it is the end of that log when the member dialled. The check is skipped while there is a
+// leader, because the member may have acknowledged more entries since then.
 void Node::note_restored_disk(NodeId member, EntryId last) {
   if (!leader_.is_zero()) return;
   const std::optional<EntryId> acknowledged = acknowledged_.of(member);

@@ -40,13 +40,14 @@ void Invariants::check_delta(const Snapshot& earlier, const Snapshot& later) {
   WW_ASSERT(later.hard_state.term >= earlier.hard_state.term);
   WW_ASSERT(later.committed >= earlier.committed);
   WW_ASSERT(later.applied >= earlier.applied || earlier.is_store_damaged);
-  // The last entry's term may go back: a new leader's log may be replaced piece by piece (thesis §3.5).
+  // The term of the last entry is allowed to decrease, because a new leader may replace the end of the log piece by
+  // piece (thesis §3.5). It must only never exceed the current term.
   WW_ASSERT(later.last_term <= later.hard_state.term);
   if (later.hard_state.term == earlier.hard_state.term) {
-    // One vote per term (thesis §3.4).
+    // A member votes at most once per term (thesis §3.4).
     WW_ASSERT(earlier.hard_state.vote.is_zero() || later.hard_state.vote == earlier.hard_state.vote ||
               later.hard_state.vote == abstention);
-    // Leader append-only (thesis figure 3.2).
+    // A leader only appends to its log and never shortens it (thesis figure 3.2).
     if (earlier.role == Role::leader && later.role == Role::leader) WW_ASSERT(later.last >= earlier.last);
   }
 }

@@ -1,5 +1,6 @@
-// What must hold of a Node after every step. check_basic looks at one state; the simulator also compares two states of
-// one member over time with check_delta. A failure is a bug and ends the process.
+// Checks the invariants that a Node must satisfy after every step. check_basic() inspects a single state. The simulator
+// also calls check_delta() to compare two successive states of one member. A failed check is a bug and aborts the
+// process.
 #pragma once
 
 #include "core/node.hpp"
@@ -7,7 +8,7 @@
 namespace whitewater::core {
 
 struct Invariants {
-  // A copy of what check_delta compares.
+  // A copy of the parts of a Node's state that check_delta() compares.
   struct Snapshot {
     HardState hard_state;
     Role role = Role::follower;
@@ -20,7 +21,8 @@ struct Invariants {
 
   static void check_basic(const Node& node);
   [[nodiscard]] static Snapshot snapshot(const Node& node);
-  // `later` is the same run of the same member as `earlier`.
+  // Asserts that the change from `earlier` to `later` is legal in Raft. Both must come from the same member, with no
+  // restart between them.
   static void check_delta(const Snapshot& earlier, const Snapshot& later);
 };
 

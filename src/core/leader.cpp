@@ -1,5 +1,5 @@
-// The leader: replication with a window per follower, commitment by a quorum (its own disk counts like any other), read
-// rounds, CheckQuorum and leadership transfer.
+// Implements the leader's side of Raft: replication with a flow-control window per follower, commitment, ReadIndex
+// rounds, CheckQuorum and leadership transfer. For commitment, the leader's disk counts like that of any other voter.
 #include <algorithm>
 #include <tuple>
 
@@ -9,13 +9,16 @@
 namespace whitewater::core {
 namespace {
 
-// A few writes in a row, as a test or a script makes them, reach every member's store at once.
+// The leader delays commit notifications to followers only after this many writes in quick succession. So a few writes
+// in a row, as from a test or a script, reach every member's store immediately.
 constexpr std::size_t burst_writes_min = 32;
 constexpr std::uint64_t entries_per_notice_delay = 8;
 constexpr std::uint64_t notice_delays_max = 4;
-// Then a round goes to all, to find out who is fastest now.
+// The limit on consecutive ReadIndex rounds that go only to the fastest majority. The next round goes to all members,
+// to find out which are the fastest now.
 constexpr std::size_t narrow_rounds_max = 32;
-// Enough for the others to try several elections.
+// After resigning, a leader does not campaign for this many election timeouts. That gives the other members time for
+// several elections.
 constexpr int resigned_election_timeouts = 5;
 
 }  // namespace
@@ -37,14 +40,15 @@ void Node::become_leader() {
   failed_successor_ = {};
   change_request_ = {};
   confirmed_by_.clear();
-  // Commits what earlier terms left behind (thesis §6.4); an entry of an older term is never committed by counting
-  // (§3.6.2).
+  // Append a no-op entry, whose commitment also commits the entries of earlier terms (thesis §6.4). Those entries are
+  // never committed by counting their replicas (§3.6.2).
   append_to_log({hard_state_.term, log_.last_index().next(), EntryType::noop, {}, {}});
   awaited_by_all_ = log_.last_index();
   tick_leader();
 }
 
-// Progress follows the configuration: new members start where the log ends, removed ones are forgotten.
+// Updates `progress_` and `statuses_` to match the configuration. Replication to a new member starts at the end of the
+// log, and removed members are forgotten.
 void Node::refresh_progress() {
   for (const Member& member : configuration().members()) {
     if (member.id != options_.id) progress_.try_emplace(member.id, log_.last_index().next(), now_);
@@ -55,7 +59,8 @@ void Node::refresh_progress() {
 
 void Node::tick_leader() {
   if (now_ >= quorum_deadline_) {
-    // CheckQuorum (thesis §6.2): a leader that a quorum does not answer is no use to its clients.
+    // CheckQuorum (thesis §6.2): step down if no quorum has responded recently, because such a leader cannot serve its
+    // clients.
     if (!has_recent_quorum(configuration())) {
       become_follower(hard_state_.term, NodeId{});
       return;
@@ -72,7 +77,9 @@ void Node::tick_leader() {
   if (role_ == Role::leader && is_round_narrow_ && reads_.is_running() && now_ >= patience_end_) send_heartbeats(false);
 }
 
-// If nobody could take over, go on leading: the other members' disks still commit entries.
+// Gives up the leadership because this member's disk is stalled: first by a leadership transfer, and then by stepping
+// down. If there is no possible successor, the member stays leader, because the other members' disks can still commit
+// entries.
 void Node::leave_stalled_disk() {
   if (best_successor() == nullptr) return;
   if (std::exchange(has_tried_to_hand_over_, true)) {
@@ -118,7 +125,9 @@ void Node::send_heartbeat(NodeId id, const Progress& progress, std::uint64_t rou
 
 void Node::send_heartbeats(bool is_due) {
   heartbeat_deadline_ = now_ + options_.heartbeat_interval;
-  is_gathering_ = false;  // the own disk may stand still, and an acknowledgement may be lost
+  // Stop holding entries back for a larger batch. They wait for a local write or a follower's acknowledgement, but the
+  // disk may be stalled and the acknowledgement may be lost.
+  is_gathering_ = false;
   is_round_narrow_ = false;
   narrow_rounds_ = 0;
   const std::uint64_t round = begin_round();
@@ -130,8 +139,9 @@ void Node::send_heartbeats(bool is_due) {
   for (const auto& [id, progress] : progress_) send_heartbeat(id, progress, round, acknowledged);
 }
 
-// Thesis §6.4.1. A lease begins when the heartbeat was sent, not when its answer came: the receiver refuses votes for
-// an election time-out from the moment it got the heartbeat, which is later.
+// Returns true if the leader's read lease is valid at `now` (thesis §6.4.1). The lease is counted from when a heartbeat
+// was sent, not from when its response arrived. That is safe because the follower refuses to vote for one election
+// timeout after it receives the heartbeat, which is later than the send time.
 bool Node::holds_lease(base::Instant now) const {
   if (role_ != Role::leader || !options_.lease_reads || lease_is_void_ || transfer_target_) return false;
   if (!has_committed_in_term()) return false;
@@ -158,13 +168,14 @@ base::Result<void> Node::append_proposal(Proposal proposal) {
   return {};
 }
 
-// When a change is refused (thesis §4):
-//   1. Before an entry of this term is committed: two leaders could count by configurations that do not overlap (hazard
-//      S34).
-//   2. A vote for a learner that does not keep up with the log.
-//   3. A configuration whose majority does not answer now: nothing could commit under it.
-//   4. A configuration in which no voter has a whole store: the last whole copy would leave the cluster.
-//   5. A new member while the only store is damaged: it could get no snapshot, and would end the service of that store.
+// A leader refuses a configuration change in these cases (thesis §4):
+// 1. No entry of its term is committed yet. Two leaders could otherwise use configurations whose majorities do not
+//    overlap (hazard S34).
+// 2. The change promotes a learner that does not keep up with the log.
+// 3. No majority of the new configuration is responding, so nothing could commit under it.
+// 4. No voter of the new configuration has an intact store, so the last intact copy would leave the cluster.
+// 5. The change adds a member while the cluster's only store is damaged. The new member could not get a snapshot, and
+//    its presence would stop the damaged store from serving.
 base::Result<Configuration> Node::check_change(const ConfigurationChange& change) const {
   if (role_ != Role::leader) return base::make_error_code(base::Errc::not_leader);
   if (transfer_target_) return base::make_error_code(base::Errc::no_leader);
@@ -211,16 +222,17 @@ void Node::append_configuration(RequestId request, const Configuration& configur
   maybe_finish_read_round();  // it may wait only for members that are asked no more
 }
 
-// Leaves a joint configuration as soon as it is committed, also one that an earlier leader began (thesis §4.3). During
-// a transfer of leadership it waits: the new entry would make the successor's log too short to win. The successor
-// leaves the joint configuration itself.
+// Leaves a joint configuration as soon as it is committed, even if an earlier leader started it (thesis §4.3). Nothing
+// is appended during a leadership transfer, because the new entry would make the successor's log too short to win the
+// election. The successor then leaves the joint configuration itself.
 void Node::advance_configuration() {
   if (!configuration().is_joint() || has_uncommitted_change() || !has_committed_in_term() || transfer_target_) return;
   append_configuration(std::exchange(change_request_, {}), left_joint(configuration()));
 }
 
-// A leader that is no voter of the committed configuration steps down: it has led until here only to commit its own
-// removal (thesis §4.2.2). The most complete voter campaigns at once instead of waiting for its time-out.
+// Steps down if this leader is not a voter in the committed configuration. It has stayed leader until now only to
+// commit its own removal (thesis §4.2.2). If the best successor has the complete log, it is told to campaign
+// immediately instead of waiting for its election timeout.
 void Node::step_down_when_removed() {
   if (has_uncommitted_change() || configuration().is_voter(options_.id)) return;
   const auto* successor = best_successor();
@@ -279,7 +291,7 @@ WindowLimits Node::window_for(const Progress& progress) const {
   return window;
 }
 
-// Sends whatever the follower's window allows: new entries, a probe, or only the commit index.
+// Sends the follower as much as its flow-control window allows: new entries, a probe, or just the commit index.
 void Node::send_window(NodeId id, Progress& progress) {
   while (progress.can_send(window_for(progress))) {
     const Index next = progress.next();
@@ -306,10 +318,12 @@ void Node::replicate() {
   WW_ASSERT(role_ == Role::leader);
   for (auto& [id, progress] : progress_) {
     if (is_forked(id)) continue;
-    // A follower that waits for the commit index gets the gathered entries with it.
+    // Entries may be held back to form a larger batch. But if the follower's clients wait for the new commit index, it
+    // is sent now, together with those entries.
     const bool waits = progress.commit_sent() < std::min(progress.awaited(), committed_);
     if (waits || !gathers_for(progress)) send_window(id, progress);
-    // An append without entries takes no place in the window.
+    // Tell the follower that entries which its clients wait for are now durable on the leader (a promise). This append
+    // has no entries, so it needs no room in the flow-control window.
     if (!due_promise(id, progress).is_zero()) send_append(id, progress, {});
   }
   if (!is_gathering_ || gathered_bytes_ >= options_.gathered_bytes_max) gathered_bytes_ = 0;
@@ -336,15 +350,18 @@ void Node::on_log_read(base::Instant now, NodeId peer, std::vector<Entry> entrie
   const auto found = progress_.find(peer);
   if (role_ != Role::leader || found == progress_.end()) return;
   Progress& progress = found->second;
-  if (!progress.is_reading_log()) return;  // an earlier connection asked for it
+  // Ignore a read that was started before the follower's progress was reset, for example by a reconnect.
+  if (!progress.is_reading_log()) return;
   progress.set_reading_log(false);
   if (entries.empty()) {
     progress.on_log_read_failed(reads_.round());
     return;
   }
-  // If the follower has answered meanwhile, these entries are the wrong ones: the next replicate() reads again.
+  // Drop the entries if a response from the follower has changed what it needs during the read. The next replicate()
+  // starts a new read.
   if (entries.front().index != progress.next() || !progress.can_send(window_for(progress))) return;
-  // The log counts bytes; many small entries would make a message that the peer refuses.
+  // The log limits a read only by bytes. Limit the number of entries too, because the peer rejects a message with too
+  // many.
   if (entries.size() > message_entries_max) entries.resize(message_entries_max);
   if (!log_.matches(entries.back().index, entries.back().term) || !log_.term_at(progress.next().prev())) return;
   send_append(peer, progress, std::move(entries));
@@ -398,8 +415,8 @@ void Node::on_heartbeat_response(const Message& message, const HeartbeatResponse
   const auto sent = std::find_if(round_times_.begin(), round_times_.end(),
                                  [&](const auto& item) { return item.first == response.read_round; });
   if (sent != round_times_.end()) progress.on_lease(sent->second);
-  // The follower has not confirmed all that was sent, and perhaps no new entry will show it: send an empty append to
-  // find out.
+  // The follower has not acknowledged everything that was sent, and there may be no new entry to reveal a lost message.
+  // Send an empty append to find out where its log ends.
   const bool is_tail_unanswered = progress.match() < log_.last_index() && progress.next() > log_.last_index();
   if (progress.state() == Progress::State::replicate && is_tail_unanswered) send_append(message.from, progress, {});
   if (reads_.on_ack(message.from, response.read_round)) maybe_finish_read_round();
@@ -415,11 +432,13 @@ Index Node::quorum_match(Index own) const {
 
 Index Node::replicated_index() const { return role_ == Role::leader ? quorum_match(log_.last_index()) : Index(0); }
 
-// Thesis §3.6.2: the newest index that a quorum has on stable storage, if it is of this term.
+// Advances the commit index to the newest entry that a quorum has on stable storage, provided that the entry is of the
+// current term (thesis §3.6.2).
 void Node::maybe_commit() {
   const Index index = quorum_match(log_.durable_index());
   if (index <= committed_ || !log_.matches(index, hard_state_.term)) return;
-  // The clients of a large batch take longer to be answered and to send the next one.
+  // Delay the commit notification longer after a large batch, because its clients take longer to get their responses
+  // and to send their next writes.
   const auto delays = std::clamp<std::uint64_t>((index - committed_) / entries_per_notice_delay, 1, notice_delays_max);
   burst_end_ = now_ + options_.commit_notice_delay * static_cast<int>(delays);
   set_committed(index);
@@ -430,8 +449,11 @@ void Node::on_read_index_request(const Message& message, const ReadIndexRequest&
     send(message.from, ReadIndexResponse{request.tag, true, Index(0)});
     return;
   }
-  note_awaited(message.from, read_index());  // so that it arrives with the answer, or while the round runs
-  // The request shows that its sender was in this term after the read began.
+  // Mark the follower as waiting for this index. The leader then sends it the commit index together with the response,
+  // or while the ReadIndex round is running.
+  note_awaited(message.from, read_index());
+  // The request proves that its sender was still in this term after the read began. So no heartbeat round is needed if
+  // the sender and this leader form a majority.
   if (holds_lease(now_) || is_majority_with(message.from)) {
     send(message.from, ReadIndexResponse{request.tag, false, read_index()});
   } else {
@@ -440,7 +462,8 @@ void Node::on_read_index_request(const Message& message, const ReadIndexRequest&
 }
 
 void Node::maybe_start_read_round() {
-  // Before this term's first commit the commit index may be older than what a predecessor acknowledged (hazard S49).
+  // Reads wait for the first commit of this term. Until then, the commit index may be lower than that of writes that an
+  // earlier leader has acknowledged (hazard S49).
   if (reads_.waiting_count() == 0 || !has_committed_in_term()) return;
   const bool is_pipelined = reads_.is_running();
   if (is_pipelined && !can_pipeline(reads_.running_count(), last_read_round_)) return;
@@ -452,7 +475,8 @@ void Node::maybe_start_read_round() {
   if (!follows_last || is_pipelined || confirmed_by_.empty() || narrow_rounds_ == narrow_rounds_max) {
     return send_heartbeats(false);
   }
-  // A majority has to answer all the same, so this is as safe as a round to all.
+  // Send this round only to the voters that confirmed the previous one. A majority must still respond, so this is as
+  // safe as sending it to all members.
   is_round_narrow_ = true;
   ++narrow_rounds_;
   const std::uint64_t round = begin_round();
@@ -517,8 +541,10 @@ bool Node::begin_transfer(const std::pair<const NodeId, Progress>* successor) {
   return true;
 }
 
-// The most complete voter that answers and is not about to end. Voters of the outgoing configuration alone do not
-// count, nor does a member whose store is damaged. A sick member comes later, and one that has just let a transfer time out comes last.
+// Returns the best target for a leadership transfer, or null if there is none. A target must be a responsive voter of
+// the new configuration that is not shutting down and whose store is not damaged. The target of a transfer that has
+// just timed out ranks last, and sick members rank below healthy ones. Otherwise the voter with the longest matching
+// log wins.
 const std::pair<const NodeId, Progress>* Node::best_successor(const std::set<NodeId>* among) const {
   const std::pair<const NodeId, Progress>* best = nullptr;
   const auto& voters = configuration().voters;

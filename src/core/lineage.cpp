@@ -22,7 +22,8 @@ std::uint32_t stamp_of(const Entry& entry) {
   return std::max<std::uint32_t>(base::crc32c(bytes), 1);
 }
 
-// A span is known to begin with the first entry of its term only if the entry before it is recorded too.
+// Sets the checksum (stamp) of `spans[at]` if `entry` is the second entry of its term. That is certain only if the
+// preceding span is adjacent, because otherwise this span may start in the middle of its term.
 void stamp_if_second(std::vector<TermSpan>& spans, std::size_t at, const Entry& entry) {
   TermSpan& span = spans[at];
   if (entry.index == span.first.next() && at > 0 && spans[at - 1].last.next() == span.first)
@@ -37,7 +38,8 @@ void Lineage::append(const Entry& entry) {
 }
 
 void Lineage::extend(Index first, Index last, Term term) {
-  // Terms never go back along a log, so spans of a later term belong to a log that this member does not have any more.
+  // Terms never decrease along a log. So any span with a later term describes entries that this member no longer has,
+  // and is dropped.
   while (!spans.empty() && spans.back().term > term) spans.pop_back();
   if (!spans.empty() && spans.back().term == term) {
     spans.back().last = last;
@@ -90,7 +92,8 @@ std::optional<Index> find_fork(const Lineage& one, const Lineage& other) {
         if (a.stamp == 0 || b.stamp == 0 || a.stamp == b.stamp) continue;
         return a.first == b.first ? a.first.next() : std::min(a.first, b.first);
       }
-      // Entries that are not committed may differ: a later leader replaces them.
+      // Different terms at the same index are a fork only if both sides have committed that index. Uncommitted entries
+      // may differ, because a later leader replaces them.
       const Index overlap = std::max(a.first, b.first);
       if (overlap <= std::min({a.last, b.last, committed})) return overlap;
     }
@@ -98,7 +101,7 @@ std::optional<Index> find_fork(const Lineage& one, const Lineage& other) {
   return std::nullopt;
 }
 
-// Indices and terms are written as differences, which are small.
+// Encodes indexes and terms as varints of the difference from the previous value, which keeps them short.
 std::string encode(const Lineage& lineage) {
   std::string bytes;
   base::ByteWriter writer(bytes);

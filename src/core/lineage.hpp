@@ -1,6 +1,7 @@
-// Lineage: a summary of a member's log, by which two members can tell that they hold different histories
-// (docs/decisions/0011). Raft assumes that an index and a term identify an entry, and that a committed entry never changes.
-// Neither holds once a majority has gone back to older copies of its disks and has committed other entries. Plain values.
+// A Lineage summarizes a member's log, so that two members can detect that they hold different histories
+// (docs/decisions/0011). Raft assumes that an index and a term identify an entry, and that a committed entry never
+// changes. Neither is true once a majority has been restored from older copies of its disks and has committed different
+// entries. This file has only plain values.
 #pragma once
 
 #include <cstdint>
@@ -18,19 +19,21 @@ namespace whitewater::core {
 inline constexpr std::size_t lineage_spans_max = 64;
 inline constexpr std::size_t lineage_bytes_max = 2560;
 
-// The entries from `first` to `last` have this term.
+// A range of log entries, from `first` to `last` inclusive, that all have the term `term`.
 struct TermSpan {
   Index first;
   Index last;
   Term term;
-  // A checksum of the term's second entry, which tells apart two leaders that were elected for the same term. The first
-  // entry cannot do that, because it is always the same no-op. Zero: the entry is not known, or nobody has proposed it.
+  // A checksum of the term's second entry. It distinguishes two leaders that were elected for the same term in
+  // different histories. The first entry cannot do that, because it is always the same no-op. The value is zero if the
+  // second entry is unknown or has no request id.
   std::uint32_t stamp = 0;
   bool operator==(const TermSpan&) const = default;
 };
 
 struct Lineage {
-  std::vector<TermSpan> spans;  // in the order of the log; a snapshot may leave a gap between two of them
+  // The index range of each term, in log order. An installed snapshot may leave a gap between two ranges.
+  std::vector<TermSpan> spans;
   Index committed;
   bool operator==(const Lineage&) const = default;
 
@@ -41,23 +44,27 @@ struct Lineage {
   [[nodiscard]] std::optional<Term> term_at(Index index) const;
 };
 
-// What a restart knows about the log.
+// The state of the log as recovery finds it after a restart.
 struct LogStart {
-  std::vector<TermRun> terms;     // of all retained entries, in order; empty for an empty log
-  std::optional<Term> prev_term;  // of the entry before the first retained one, where it is known
-  Index last_index;               // zero for an empty log; all of it is durable
-  std::deque<Entry> entries;  // the newest entries, contiguous up to last_index; at least those after the applied index
+  // The terms of all retained entries, in log order. The list is empty if the log is empty.
+  std::vector<TermRun> terms;
+  std::optional<Term> prev_term;  // The term of the entry before the first retained entry, if it is known.
+  Index last_index;  // The index of the last entry, or zero if the log is empty. All entries up to it are durable.
+  // The newest entries, contiguous and ending at `last_index`. They include at least all entries after the applied
+  // index.
+  std::deque<Entry> entries;
 };
 
-// The lineage of a log after a restart. `noted` is the one that the member has last written down. It supplies only what the
-// log does not show any more: the released terms, and the stamps of entries that are not in memory.
+// Rebuilds the lineage of `log` after a restart. `noted` is the lineage that the member last saved to disk. It supplies
+// only what the log no longer shows: the terms of released entries, and the checksums (stamps) of entries that are not
+// in memory.
 [[nodiscard]] Lineage lineage_of(const LogStart& log, const Lineage& noted, Index committed);
 
-// The first index at which the two histories are known to differ; empty if both may be parts of one history.
+// Returns the first index at which the two logs are known to differ, or nullopt if both may belong to the same history.
 [[nodiscard]] std::optional<Index> find_fork(const Lineage& one, const Lineage& other);
 
 [[nodiscard]] std::string encode(const Lineage& lineage);
-// Empty if the bytes are malformed.
+// Decodes a lineage. Returns nullopt if the bytes are malformed.
 [[nodiscard]] std::optional<Lineage> decode_lineage(std::string_view bytes);
 
 }  // namespace whitewater::core

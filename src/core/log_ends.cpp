@@ -6,7 +6,8 @@
 namespace whitewater::core {
 namespace {
 
-// Members come and go. A member beyond this bound only gets no exemption.
+// Limits the size of `histories_`, which grows as members join and leave. Exceeding it is safe: for a member without a
+// history, all of its log counts in elections, with no exempt entries.
 constexpr std::size_t histories_max = 1024;
 
 }  // namespace
@@ -19,7 +20,8 @@ void LogEnds::on_handshake(base::Instant now, NodeId member, EntryId end) {
 
 void LogEnds::on_round(base::Instant now, const std::map<NodeId, EntryId>& answers, EntryId own) {
   for (auto& [member, told] : told_) {
-    // The first round may have begun before the handshake.
+    // A member counts as silent only after its second missed polling round, because the first round may have started
+    // before its handshake.
     told.is_silent = std::exchange(told.has_missed_round, true) && now - told.heard_at >= patience_;
   }
   for (const auto& [member, end] : answers) told_.insert_or_assign(member, Told{end, now});
@@ -45,9 +47,13 @@ void LogEnds::on_leader(NodeId leader, Term term) {
   }
 }
 
-// Two parts of the leader's log may hold what an earlier run of this member has acknowledged: what it held at its first handshake, and
-// what it has taken over from other leaders. Every later entry is the leader's own, and younger than this run. If the own log ends in one
-// of that leader's terms, it holds the second part already.
+// Returns the entry of `member`'s log that a candidate must reach to get this member's vote. This is normally `end`,
+// the last entry of that log.
+//
+// If `member` is the leader that this member follows, only the entries that this member may have acknowledged before
+// its restart matter. These are the entries that the leader held at its first handshake with this process, and the
+// entries that it inherited from earlier leaders. The leader created all later entries after this process started. If
+// this member's log (`own`) ends in one of the leader's terms, it already holds the inherited entries.
 EntryId LogEnds::binding_end(NodeId member, EntryId end, EntryId own) const {
   const auto history = histories_.find(member);
   if (member != followed_.leader || history == histories_.end() || end.term > followed_.last) return end;

@@ -1,9 +1,10 @@
-// LogEnds: where the logs of the other members end, for as long as they answer. A member helps elect no older log, because
-// it may have acknowledged those entries on a disk that has lost them since (docs/decisions/0011). Plain values; owned by
-// Node, and never stored.
+// LogEnds tracks the last log entry of each other member, for as long as that member responds. This member does not
+// help to elect a candidate with an older log. The reason is that it may have acknowledged the newer entries before its
+// disk lost them (docs/decisions/0011). LogEnds is plain data that Node owns, and it is never stored on disk.
 //
-// One kind of entry is exempt: what the leader that this member follows has appended since they first met. No earlier run of this
-// member can have acknowledged it. So the followers of a leader that could not send its last entries need not wait for them.
+// The rule exempts the entries that this member's leader has appended since its first handshake with this process. This
+// member cannot have acknowledged them before its restart. So if a leader could not send its last entries, its
+// followers can elect a new leader without them.
 #pragma once
 
 #include <map>
@@ -16,22 +17,25 @@ namespace whitewater::core {
 
 class LogEnds {
  public:
-  // A member that misses two rounds of questions, and is silent for `patience`, does not answer any more.
+  // A member's log stops counting once the member has missed two polling rounds and has been silent for `patience`.
   explicit LogEnds(base::Duration patience) : patience_(patience) {}
 
-  // A handshake may pass one way only. So it does not bring back a member that answers no question.
+  // Records the last log entry that `member` reported in a handshake. A member that has stopped responding to polls
+  // does not count again because of a handshake, since the network may work in only one direction.
   void on_handshake(base::Instant now, NodeId member, EntryId end);
-  // The answers to a round of questions. `own` is the end of the own log.
+  // Records the result of one polling round. `answers` holds the last log entry of each member that responded, and
+  // `own` is the last entry of this member's log.
   void on_round(base::Instant now, const std::map<NodeId, EntryId>& answers, EntryId own);
-  // The member's process has ended.
+  // Forgets the log of a member whose process has exited.
   void on_gone(NodeId member) { told_.erase(member); }
 
   // Records that another member campaigns in this term, and where its log ends.
   void on_candidate(NodeId member, Term term, EntryId end);
-  // This member has heard from the leader of this term.
+  // Records that this member has heard from `leader`, which leads in `term`.
   void on_leader(NodeId leader, Term term);
 
-  // Returns the newest entry that a log must reach, or index 0 if no member answers. `own` is the end of this member's log.
+  // Returns the newest entry that a candidate's log must reach to get this member's vote. The index is 0 if no other
+  // member responds. `own` is the last entry of this member's log.
   [[nodiscard]] EntryId newest(EntryId own) const;
 
  private:
@@ -47,11 +51,13 @@ class LogEnds {
     NodeId leader;
     Term first;
     Term last;
-    std::optional<EntryId> elected_with;  // the end of its log when it campaigned in `first`, if this member was asked
+    // The last entry of the leader's log when it campaigned in term `first`. It is set only if this member received
+    // that vote request.
+    std::optional<EntryId> elected_with;
   };
   // What this process has learned about another member's log since it started.
   struct History {
-    EntryId first_end;  // the end of that log at their first handshake
+    EntryId first_end;  // The last entry of the other member's log at its first handshake with this process.
     Term campaign_term{};
     EntryId campaign_end{};
   };

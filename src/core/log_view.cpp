@@ -8,7 +8,7 @@
 namespace whitewater::core {
 namespace {
 
-// What an entry costs in memory beside its payload.
+// The memory that an entry uses in addition to its payload.
 constexpr std::size_t entry_overhead_bytes = sizeof(Entry) + 48;
 
 std::size_t cost_bytes(const Entry& entry) { return entry.payload.size_bytes() + entry_overhead_bytes; }
@@ -121,7 +121,7 @@ void LogView::release(Index upto) {
   evict(upto, 0);
   first_ = upto.next();
   while (terms_.size() > 1 && terms_[1].first <= first_) terms_.erase(terms_.begin());
-  // The newest run stays, so that last_term() is known even when nothing is retained.
+  // The newest element of `terms_` is never erased, so that last_term() works even when no entry is retained.
   if (!terms_.empty()) terms_.front().first = std::min(first_, last_);
 }
 

@@ -33,7 +33,8 @@ base::Result<void> apply_one(Configuration& target, const MemberChange& change) 
   switch (change.kind) {
     case ChangeKind::add_learner:
       if (target.contains(id)) return base::make_error_code(base::Errc::member_exists);
-      // A longer name would make an entry that does not decode, and every member that reads such an entry ends.
+      // Reject a name that is too long. The configuration entry would not decode, and every member that read it would
+      // exit.
       if (change.member.name.size() > member_name_bytes_max) return base::make_error_code(base::Errc::limit_exceeded);
       target.learners.push_back(change.member);
       return {};
@@ -122,7 +123,8 @@ base::Result<Configuration> next_configuration(const Configuration& current, con
   if (target.voters.empty()) return base::make_error_code(base::Errc::no_voters);
   if (target.members().size() > configuration_members_max) return base::make_error_code(base::Errc::limit_exceeded);
   if (votes_that_differ(current.voters, target.voters) > 1) {
-    // A voter that is to become a learner still votes in the outgoing half.
+    // A voter that is being demoted still votes in the outgoing half of the joint configuration. It waits in
+    // `next_learners` until that configuration is left.
     for (const Member& voter : current.voters) move_member(target.learners, target.next_learners, voter.id);
     target.outgoing = current.voters;
   }

@@ -1,6 +1,7 @@
-// Changes of the configuration, as values: what an administrator or the autopilot asks for, and the configuration that
-// results. A change of one vote is one step (thesis §4.1); anything larger goes through a joint configuration that the
-// leader leaves by itself (§4.3). Pure. The leader decides when a change may be proposed (leader.cpp).
+// Defines the membership changes that an administrator or the autopilot requests, and computes the resulting
+// configuration. A change that adds or removes one voter takes a single step (thesis §4.1). A larger change goes
+// through a joint configuration, which the leader leaves automatically (§4.3). This code does no I/O. The leader
+// decides when a change may be proposed (leader.cpp).
 #pragma once
 
 #include <string>
@@ -12,37 +13,41 @@
 namespace whitewater::core {
 
 enum class ChangeKind : std::uint8_t {
-  add_learner = 1,  // receives the log, does not vote
-  promote = 2,      // a learner that has caught up gets a vote
-  demote = 3,       // a voter becomes a learner
-  remove = 4,       // voter or learner
-  readdress = 5,    // the member has another address. A leader proposes this itself, so it is never encoded
+  add_learner = 1,  // Adds a member that receives the log but does not vote.
+  promote = 2,      // Makes a learner that has caught up a voter.
+  demote = 3,       // Makes a voter a learner.
+  remove = 4,       // Removes a voter or a learner.
+  // Changes a member's address. Only the leader proposes this kind, so it is never encoded for forwarding.
+  readdress = 5,
 };
 
 struct MemberChange {
   ChangeKind kind = ChangeKind::add_learner;
-  Member member;  // the name counts only for add_learner and readdress
+  Member member;  // The member to change. Its name is used only by add_learner and readdress.
   bool operator==(const MemberChange&) const = default;
 };
 
-// Applied as a whole or not at all. At least one and at most configuration_members_max changes, no member twice.
+// A set of member changes that is applied atomically. It holds between 1 and configuration_members_max changes, and no
+// member may appear twice.
 struct ConfigurationChange {
   std::vector<MemberChange> changes;
-  std::string reason{};  // for people; kept in the configuration, cut to change_reason_bytes_max
+  // A human-readable reason for the change. It is stored in the configuration, truncated to change_reason_bytes_max.
+  std::string reason{};
   bool operator==(const ConfigurationChange&) const = default;
 };
 
 [[nodiscard]] bool has_kind(const ConfigurationChange& change, ChangeKind kind);
 
 [[nodiscard]] std::string encode(const ConfigurationChange& change);
-// Errors: malformed, unsupported_version.
+// Decodes a configuration change. Fails with `malformed` or `unsupported_version`.
 [[nodiscard]] base::Result<ConfigurationChange> decode_change(std::string_view bytes);
 
-// The configuration to append: joint when more than one vote changes. Errors: change_in_progress (`current` is joint),
-// member_exists, member_not_found, no_voters, limit_exceeded.
+// Returns the configuration that results from applying `change` to `current`. The result is joint if more than one
+// voter is added or removed. Fails with change_in_progress if `current` is joint, or with member_exists,
+// member_not_found, no_voters or limit_exceeded.
 [[nodiscard]] base::Result<Configuration> next_configuration(const Configuration& current,
                                                              const ConfigurationChange& change);
-// The configuration that follows a committed joint one.
+// Returns the final configuration that replaces `joint` once `joint` is committed.
 [[nodiscard]] Configuration left_joint(const Configuration& joint);
 
 }  // namespace whitewater::core

@@ -1,5 +1,5 @@
-// What members say to each other. Any message may be lost, duplicated, delayed without bound or reordered; the core
-// stays safe. The transport drops a message whose sender, receiver or cluster is not the one it was meant for.
+// Defines the Raft messages that members exchange. The core stays safe if any message is lost, duplicated, reordered or
+// delayed without bound. The transport drops a message whose sender, receiver or cluster does not match its connection.
 #pragma once
 
 #include <cstdint>
@@ -15,47 +15,58 @@
 
 namespace whitewater::core {
 
-// Bounds of one message; the codec refuses more.
+// The limit on the number of entries in one message. The codec rejects a message with more.
 inline constexpr std::size_t message_entries_max = 4096;
-inline constexpr std::size_t message_payload_bytes_max = 4UL << 20;  // unless it has only one payload
-// No election reaches a term this large: it is damage. A member that took it over could never campaign again.
+// The limit on the total payload of one message. A message with a single payload may exceed it.
+inline constexpr std::size_t message_payload_bytes_max = 4UL << 20;
+// The largest valid term. Elections never get this far, so a larger term indicates corruption. A member that adopted
+// such a term could never campaign again.
 inline constexpr Term term_max{1UL << 62};
 
-// Leader to follower (thesis §3.5). Empty `entries` carry the commit index or probe for a match.
+// Raft's AppendEntries request (thesis §3.5). A request without entries only carries the commit index, or probes where
+// the two logs match.
 struct AppendRequest {
   Index prev_index;
   Term prev_term;
   Index commit;
-  std::vector<Entry> entries;  // contiguous, from prev_index + 1
-  // The leader's disk holds the entries up to here, and with the receiver's it is a majority (promises.cpp). Zero: no news.
+  std::vector<Entry> entries;  // The entries to append, with consecutive indexes from `prev_index + 1`.
+  // The leader's promise that its disk holds all entries up to this index, and that the leader and the receiver form a
+  // majority. The receiver may commit these entries once they are on its own disk (promises.cpp). Zero means that there
+  // is no new promise.
   Index promised{};
 };
 
-// Sent only once what it acknowledges is durable.
+// The response to an AppendRequest. A follower sends it only after the entries that it acknowledges are durable.
 struct AppendResponse {
   bool rejected = false;
-  Index index;  // accepted: everything up to here matches and is durable; rejected: the prev_index that did not match
-  Index hint_index;  // rejected: the largest index at which the follower could match
-  Term hint_term;    // rejected: its term there
+  // If the append was accepted, the follower's log matches and is durable up to this index. If it was rejected, this is
+  // the `prev_index` that did not match.
+  Index index;
+  Index hint_index;  // In a rejection, the largest index at which the follower's log could match the leader's.
+  Term hint_term;    // In a rejection, the term of the follower's entry at `hint_index`.
 };
 
-// Never waits for a disk. Proves leadership for reads and CheckQuorum.
+// The leader's heartbeat. The responses confirm its leadership for linearizable reads and for CheckQuorum. Neither the
+// heartbeat nor its response waits for a disk write.
 struct Heartbeat {
-  Index commit;                  // already cut to what this follower is known to hold
-  std::uint64_t read_round = 0;  // of this broadcast; grows, never reused
-  Index released;                // every member holds all entries up to here, so nobody will ask another's log for them
-  Index leader_commit{};         // the leader's own commit index: tells a follower how far it is behind
-  // What every member of the leader's configuration has acknowledged. Sent with the periodic heartbeats, empty in those
-  // of read rounds.
+  Index commit;  // The leader's commit index, capped at the last entry that this follower is known to hold.
+  std::uint64_t read_round = 0;  // The id of this broadcast of heartbeats. Ids increase and are never reused.
+  // Every member holds all entries up to this index, so the receiver need not keep them in its log for other members.
+  Index released;
+  Index leader_commit{};  // The leader's uncapped commit index, which shows the follower how far it lags behind.
+  // The newest committed entry that each member of the leader's configuration has acknowledged. Only periodic
+  // heartbeats carry this list; it is empty in heartbeats that are sent for reads.
   std::vector<Acknowledged> acknowledged{};
 };
 struct HeartbeatResponse {
-  std::uint64_t read_round = 0;  // echoes the Heartbeat
+  std::uint64_t read_round = 0;  // The `read_round` of the Heartbeat that this message answers.
 };
 
 struct VoteRequest {
-  bool pre_vote = false;  // thesis §9.6: asks without raising anybody's term
-  bool transfer = false;  // the old leader asked for it: stickiness does not apply (thesis §4.2.3)
+  bool pre_vote = false;  // True for a pre-vote, which does not raise any member's term (thesis §9.6).
+  // True if the campaign is part of a leadership transfer. Voters then answer even if they have recently heard from a
+  // leader (thesis §4.2.3).
+  bool transfer = false;
   Index last_index;
   Term last_term;
 };
@@ -71,24 +82,25 @@ struct Proposal {
   RequestId request;
   SharedBytes payload;
 };
-// A follower hands its clients' proposals to the leader.
+// Carries the proposals of a follower's clients to the leader.
 struct ForwardedProposals {
   std::vector<Proposal> proposals;
 };
-// The same for a change of the configuration (core/membership.hpp), one at a time.
+// Carries one configuration change (core/membership.hpp) from a follower to the leader.
 struct ForwardedChange {
   RequestId request;
   ConfigurationChange change;
 };
-// The leader did not append them; their clients get the reason.
+// Tells a follower that the forwarded `requests` were not appended to the log, and why.
 struct ForwardRejected {
   std::vector<RequestId> requests;
   base::Errc reason = base::Errc::not_leader;
 };
 
-// A follower asks for the index that it must have applied before it serves its queued reads (thesis §6.4).
+// Asks the leader for the index that the follower must apply before it serves its queued reads (thesis §6.4).
 struct ReadIndexRequest {
-  std::uint64_t tag = 0;  // the follower's own, never reused within its incarnation
+  // An id that the follower chooses and the response echoes. The follower never reuses it within one incarnation.
+  std::uint64_t tag = 0;
 };
 struct ReadIndexResponse {
   std::uint64_t tag = 0;
@@ -96,11 +108,12 @@ struct ReadIndexResponse {
   Index index;
 };
 
-// Between any two members, for replica::SicknessFsm. Neither has a term, and neither reaches the Node.
+// A health report that every member sends to every other member, which replies with a PulseAnswer. replica::SicknessFsm
+// handles both messages. They carry no term and never reach the Node.
 struct Pulse {
-  std::uint64_t round = 0;  // grows within one run of the sender
+  std::uint64_t round = 0;  // The sequence number of this pulse. It increases until the sender restarts.
   NodeId leader{};
-  std::vector<NodeId> late{};  // they answer the sender clearly later than a majority does
+  std::vector<NodeId> late{};  // The members that respond to the sender much more slowly than a majority does.
   std::uint32_t write_age_ms = 0;
   std::uint32_t lag_ms = 0;
   base::Symptom symptom = base::Symptom::none;
@@ -119,13 +132,15 @@ using MessageBody = std::variant<AppendRequest, AppendResponse, Heartbeat, Heart
   return std::holds_alternative<Pulse>(body) || std::holds_alternative<PulseAnswer>(body);
 }
 
-// More room than a leader ever leaves uncommitted.
+// An amount of free log space that counts as unlimited, because a leader never has this many uncommitted bytes.
 inline constexpr std::uint32_t ample_room_bytes = 128U << 20;
 
-// What a member says of itself in each answer to an append, a heartbeat or a request for its vote.
+// The status that a member attaches to each response to an append, a heartbeat or a vote request.
 struct MemberStatus {
-  std::uint32_t room_bytes = ample_room_bytes;  // in its log, for commands
-  bool is_store_damaged = false;                // until a mended one has caught up
+  // The number of bytes that the member's log can still take for commands.
+  std::uint32_t room_bytes = ample_room_bytes;
+  // True from when the member's store is found damaged until a repaired store has caught up.
+  bool is_store_damaged = false;
   bool operator==(const MemberStatus&) const = default;
 };
 
@@ -137,9 +152,9 @@ struct MemberStatus {
 struct Message {
   NodeId from;
   NodeId to;
-  Term term;  // the sender's; for a pre-vote request the term it would campaign in
+  Term term;  // The sender's current term. In a pre-vote request, it is the term in which the sender would campaign.
   MessageBody body;
-  MemberStatus status{};  // only where carries_status()
+  MemberStatus status{};  // The sender's status. It is meaningful only if carries_status(body) is true.
 };
 
 }  // namespace whitewater::core

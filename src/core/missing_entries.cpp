@@ -1,10 +1,12 @@
-// What a member does about entries that other members hold and its own log lacks (docs/decisions/0011). If its disk was
-// restored from a copy or has lost the end of its log, it has forgotten acknowledgements and votes that the cluster still
-// counts on. It cannot know that, so every member keeps two rules:
-//   1. It helps elect no log without an entry that is known to be committed. Each rightful leader holds that entry.
-//   2. It helps elect no log that is older than that of a member which still answers it. That member may be unable to
-//      lead, so a member without a leader fetches the newer log itself. LogEnds has the one exemption.
-// New acknowledgements of this member count as usual: it acknowledges only what its disk holds now.
+// Handles entries that other members hold and this member's log lacks (docs/decisions/0011). If a member's disk was
+// restored from a copy or lost the end of its log, the member has forgotten acknowledgements and votes that the cluster
+// still relies on. A member cannot tell whether that has happened, so every member follows two rules:
+// 1. It does not help to elect a candidate that lacks an entry known to be committed. Every legitimate leader holds
+//    that entry.
+// 2. It does not help to elect a candidate whose log is older than the log of a member that still responds. That member
+//    may be unable to lead, so a member without a leader fetches the newer log itself. LogEnds describes the only
+//    exemption.
+// The member's new acknowledgements count as usual, because it acknowledges only what its disk holds now.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -12,7 +14,8 @@
 
 namespace whitewater::core {
 
-// A member holds every entry that is committed here, also those that a snapshot has replaced.
+// Returns true if this member has the given committed entry. Every entry up to its commit index counts, even if a
+// snapshot has replaced it.
 bool Node::holds(const EntryId& committed) const {
   return committed.index <= committed_ || log_.matches(committed.index, committed.term);
 }
@@ -41,22 +44,26 @@ void Node::on_log_ends(base::Instant now, const std::map<NodeId, EntryId>& ends)
   give_way_to_newer_log();
 }
 
-// It is stored, because the next start may hear no witness. It also replaces a vote that the disk names: on an old copy that
-// may be one that a crash took from the original, which then voted for another candidate.
+// Gives up this member's vote in `term`, because it may have voted in that term and forgotten. The abstention is
+// persisted, because no peer may be reachable to report the term after the next restart. It also overwrites a stored
+// vote. An old copy of the disk may hold a vote that the original lost in a crash before it voted for another
+// candidate.
 void Node::abstain(Term term) {
   if (term.is_zero() || term < hard_state_.term) return;
   set_term(term);
   hard_state_.vote = abstention;
 }
 
-// From a member that was too late for the introduction. Once this one has followed a leader, it is too late for that too.
+// Abstains from voting in a term that a peer reports after this member's startup handshakes have finished. The report
+// is ignored once this member leads, or has accepted an append from a leader.
 void Node::note_known_term(Term term) {
   if (!matched_term_.is_zero() || role_ == Role::leader || term > term_max) return;
   if (term <= hard_state_.term) {
     if (role_ != Role::candidate) abstain(term);
     return;
   }
-  // With lease_reads, the promise to vote for nobody may have gone to the leader of that term.
+  // With lease_reads, this member may have promised the leader of `term` not to vote for an election timeout. Keep that
+  // promise across the change of term.
   const bool has_promised = heard_leader_ && options_.lease_reads;
   become_follower(term, NodeId{});
   heard_leader_ = has_promised;
@@ -70,15 +77,17 @@ void Node::give_way_to_newer_log() {
 
 void Node::note_missing(const EntryId& entry, bool was_acknowledged) {
   if (holds(entry)) return;
-  // Votes for a log that lacks committed entries do not count: step back from a campaign or from leading.
+  // This member's log lacks a committed entry, so any votes that it has won are invalid. It stops campaigning or
+  // leading.
   if (role_ != Role::follower) become_follower(hard_state_.term, NodeId{});
   MissingEntry& missing = missing_ ? *missing_ : missing_.emplace();
   if (entry.index > missing.entry.index) missing.entry = entry;
   missing.was_acknowledged = missing.was_acknowledged || was_acknowledged;
 }
 
-// A log that is newer than the own one holds every entry that this member has helped to commit (thesis §3.6.3). So does
-// every log that holds later committed entries. What either replaces here is not needed any more.
+// Appends entries that were fetched from another member, and replaces the local entries that conflict with them. This
+// is safe because a more up-to-date log holds every entry that this member has helped to commit (thesis §3.6.3). The
+// same is true of any log that holds later committed entries.
 void Node::on_fetched(base::Instant now, Fetched fetched) {
   WW_ASSERT(now >= now_);
   now_ = now;
@@ -93,9 +102,12 @@ void Node::on_fetched(base::Instant now, Fetched fetched) {
   const Index last = prev.index + entries.size();
   std::erase_if(entries, [&](const Entry& entry) { return log_.matches(entry.index, entry.term); });
   if (!entries.empty()) {
-    if (entries.front().index <= committed_) return;  // that log has a newer end, but a later leader has replaced it
+    // The fetched entries conflict with committed ones. So the other log only looks newer, and a later leader has
+    // superseded it.
+    if (entries.front().index <= committed_) return;
     const bool replaces = entries.front().index <= log_.last_index();
-    // The leader of this term may still count the entries that are replaced.
+    // Move to the next term if uncommitted entries replace local ones, because the current term's leader may still
+    // count this member's acknowledgement of the replaced entries.
     const Term own = replaces && uncommitted_end && matched_term_ == term() ? term().next() : term();
     const Term next = std::max(own, entries.back().term);
     if (role_ != Role::follower || next > term()) become_follower(next, NodeId{});
@@ -107,13 +119,16 @@ void Node::on_fetched(base::Instant now, Fetched fetched) {
   fetched_commit_ = committed_;
 }
 
-// At the start. The own notes are a witness that is there when all others are down.
+// Checks at startup whether the log lacks entries that the stored record of acknowledgements lists as committed. This
+// detects a lost log tail even while all other members are down.
 void Node::note_lost_entries() {
   for (const auto& [member, entry] : acknowledged_.all()) {
-    // Notes from before the cluster was forced or copied name other ids, and entries that this cluster never has.
+    // Skip ids that are not in this cluster. They were recorded before the cluster was forced or copied, and refer to
+    // entries that this cluster will never have.
     if (member == options_.id || configuration().contains(member)) note_missing(entry, member == options_.id);
   }
-  // The term may be lost with the entries. A leader of an earlier term must not get this member's acknowledgement.
+  // The disk may have lost the term together with the entries. Move up to the missing entry's term, so that this member
+  // does not acknowledge entries from a leader of an earlier term.
   if (missing_) abstain(missing_->entry.term);
 }
 
@@ -138,7 +153,8 @@ std::vector<Acknowledged> Node::acknowledged_by_all() {
   return acknowledged_.all();
 }
 
-// Leader: notes what every member has acknowledged until now, itself included.
+// Records the newest committed entry that each member, including this one, has acknowledged so far. Only a leader calls
+// it.
 void Node::note_acknowledged() {
   const auto note = [this](NodeId member, Index held) {
     const Index index = std::min(held, committed_);

@@ -1,4 +1,4 @@
-// What every role shares: terms, the log, the dispatch of messages and the assembly of an Output.
+// Implements the parts of Node that all roles share: terms, the log, message dispatch, and building an Output.
 #include "core/node.hpp"
 
 #include <fmt/format.h>
@@ -11,7 +11,8 @@
 namespace whitewater::core {
 namespace {
 
-// A member that starts answers no question while it waits for the others, which takes one of these.
+// A peer counts as unresponsive after this many election timeouts without a response. One would be too few, because a
+// starting member waits up to one election timeout for its peers and answers no request meanwhile.
 constexpr int election_timeouts_until_silent = 2;
 
 template <class T>
@@ -70,7 +71,8 @@ Node::Node(NodeOptions options, NodeStart start)
   note_lost_entries();
   abstain(start.known_term);
   if (options_.lease_reads) {
-    // Before the restart this member may have promised a leader to vote for nobody else for as long.
+    // Before the restart, this member may have promised a leader not to vote for one election timeout. To keep that
+    // promise, it behaves as if it had just heard from a leader.
     heard_leader_ = true;
     leader_contact_ = now_;
     start.first_election_delay.reset();
@@ -91,7 +93,7 @@ void Node::on_tick(base::Instant now) {
     if (can_campaign() && !is_disk_stalled_) {
       campaign(true, false);
     } else {
-      leader_ = NodeId{};  // the leader is silent, also for a member that may not campaign
+      leader_ = NodeId{};  // This member may not campaign, but it still forgets the leader that has gone silent.
       restart_election_timer();
     }
   }
@@ -100,7 +102,7 @@ void Node::on_tick(base::Instant now) {
 void Node::on_message(base::Instant now, Message message) {
   WW_ASSERT(now >= now_);
   now_ = now;
-  // A misrouted message must not be counted as a vote of its sender (hazard S24).
+  // Drop a misrouted message, so that it cannot be counted as its sender's vote (hazard S24).
   if (message.to != options_.id || message.from == options_.id || message.from.is_zero()) return;
   if (message.term > term_max || is_from_other_history(message)) return;
   if (!is_message_of_current_term(message)) return;
@@ -124,23 +126,25 @@ void Node::on_message(base::Instant now, Message message) {
       message.body);
 }
 
-// Thesis §3.3 (terms) with the refinements of PreVote and CheckQuorum. Returns whether the message is to be handled.
+// Applies Raft's rules for a message from a different term (thesis §3.3), as refined by PreVote and CheckQuorum.
+// Returns true if the caller should go on to handle the message.
 bool Node::is_message_of_current_term(const Message& message) {
   const auto* vote_request = std::get_if<VoteRequest>(&message.body);
   const auto* vote_response = std::get_if<VoteResponse>(&message.body);
   if (message.term < hard_state_.term) {
-    // These answer a request of this member's own and stay valid whatever the sender's term: a refusal remains a
-    // refusal, and a read that was confirmed after it was asked for remains confirmed.
+    // These two responses to this member's requests stay valid even if the sender's term is outdated. A rejected
+    // proposal was still not appended, and a read index was still confirmed after the read began.
     if (is_body<ForwardRejected>(message) || is_body<ReadIndexResponse>(message)) return true;
     answer_stale(message);
     return false;
   }
   if (vote_request != nullptr && !vote_request->transfer && message.term > hard_state_.term && is_leader_recent()) {
     if (vote_request->pre_vote) keep_pre_vote(message);
-    return false;  // §4.2.3: a member that hears its leader does not help to depose it
+    return false;  // A member that has recently heard from its leader ignores vote requests (thesis §4.2.3).
   }
   if (message.term > hard_state_.term) {
-    if (vote_request != nullptr && vote_request->pre_vote) return true;  // asks about a term that may never be
+    // A pre-vote request carries a term that may never start, so this member does not adopt that term.
+    if (vote_request != nullptr && vote_request->pre_vote) return true;
     if (vote_response != nullptr && vote_response->pre_vote && vote_response->granted) return true;
     const bool from_leader = is_body<AppendRequest>(message) || is_body<Heartbeat>(message);
     become_follower(message.term, from_leader ? message.from : NodeId{});
@@ -148,7 +152,8 @@ bool Node::is_message_of_current_term(const Message& message) {
   return true;
 }
 
-// Tells a sender in an older term the present one, where silence would leave it stuck (hazards S26, S28).
+// Rejects a message from an older term with a response that carries the current term. It responds only to those
+// messages whose sender would otherwise be stuck (hazards S26, S28).
 void Node::answer_stale(const Message& message) {
   if (is_body<AppendRequest>(message) || is_body<Heartbeat>(message)) {
     send_after_persist(message.from, hard_state_.term, AppendResponse{true, Index(0), Index(0), Term(0)});
@@ -171,7 +176,8 @@ void Node::on_persisted(base::Instant now, std::uint64_t token) {
   while (!pending_persists_.empty() && pending_persists_.front().token <= token) {
     const PendingPersist done = pending_persists_.front();
     pending_persists_.pop_front();
-    // The entries that were written may since have been replaced, by others or by a snapshot.
+    // Advance the durable index only if the written entries are still in the log. Other entries or a snapshot may have
+    // replaced them during the write.
     if (log_.matches(done.last, done.term) && !done.last.is_zero()) log_.set_durable(done.last);
   }
   evict();
@@ -201,7 +207,8 @@ base::Result<void> Node::on_propose_change(base::Instant now, RequestId request,
   WW_ASSERT(now >= now_);
   now_ = now;
   if (role_ == Role::leader) return append_change(request, change);
-  // Only a leader changes addresses, because earlier versions cannot decode such a request.
+  // An address change is never forwarded to the leader, because earlier versions cannot decode it. Only the leader
+  // itself proposes one.
   if (has_kind(change, ChangeKind::readdress)) return base::make_error_code(base::Errc::change_in_progress);
   if (leader_.is_zero()) return base::make_error_code(base::Errc::no_leader);
   send(leader_, ForwardedChange{request, std::move(change)});
@@ -256,7 +263,8 @@ void Node::become_follower(Term term, NodeId leader) {
   restart_election_timer();
 }
 
-// A configuration is in force from the moment it is in the log (thesis §4.1).
+// Makes the configuration in the entry at `index` the current one. A configuration takes effect as soon as it is in the
+// log (thesis §4.1).
 void Node::push_configuration(Index index, std::string_view encoded) {
   auto configuration = decode_configuration(encoded);
   WW_ASSERT_MSG(configuration.has_value(), "a configuration entry of the own log does not decode");
@@ -266,7 +274,8 @@ void Node::push_configuration(Index index, std::string_view encoded) {
 void Node::append_to_log(Entry entry) {
   if (entry.type == EntryType::configuration) push_configuration(entry.index, entry.payload.view());
   uncommitted_bytes_ += cost_bytes(entry);
-  // The answer to this append is made before the log has seen the entry.
+  // Subtract the entry from the free log space now. The response to this append reports that space, and is built before
+  // the entry reaches the on-disk log.
   room_.bytes -= std::min<std::uint64_t>(room_.bytes, cost_bytes(entry));
   lineage_.append(entry);
   log_.append(std::move(entry));
@@ -279,12 +288,14 @@ void Node::truncate_log(Index from) {
   lineage_.truncate_from(from);
   replace_pending_writes(from);
   persist_from_ = std::min(persist_from_, from);
-  // The configuration before the removed entries is in force again (thesis §4.1, hazard S35).
+  // If configuration entries were truncated, fall back to the configuration that preceded them (thesis §4.1, hazard
+  // S35).
   while (configurations_.size() > 1 && configurations_.back().index >= from) configurations_.pop_back();
 }
 
-// Writes under way no longer prove that entries from `from` on are durable, not even for an entry that is appended
-// again: until the later writes are done the disk holds other entries there (hazard S17).
+// Adjusts the writes in flight after a truncation, so that their completion does not mark entries from `from` on as
+// durable. This applies even if an identical entry is appended again, because the disk holds other entries at that
+// position until the later writes finish (hazard S17).
 void Node::replace_pending_writes(Index from) {
   for (PendingPersist& pending : pending_persists_) {
     if (pending.last < from) continue;
@@ -335,7 +346,8 @@ void Node::on_stall(base::Instant now) {
   for (auto& [id, progress] : progress_) progress.forget_lease();
   if (role_ == Role::leader) return;
   if (options_.lease_reads) {
-    // If the clock ran ahead, this member's promise to vote for nobody has ended too early: it begins again here.
+    // If the clock jumped forward, this member's promise to its leader not to vote would expire too early. Restart that
+    // period now.
     heard_leader_ = true;
     leader_contact_ = now_;
     restart_election_timer();
@@ -349,8 +361,9 @@ void Node::restart_election_timer() {
   election_deadline_ = now_ + base::Duration(rng_.in_range(base_ns, base_ns + base_ns / 2 - 1));
 }
 
-// True also for a member that an uncommitted entry takes the vote from: it may be the only one that has the entry, and
-// then nobody else can win (thesis §4.2.2). Its own vote does not count in that case.
+// Returns true if this member may start an election. A voter may campaign even if an uncommitted entry removes or
+// demotes it. It may be the only member with that entry, and then no other member can win (thesis §4.2.2). Its vote for
+// itself does not count in that election.
 bool Node::can_campaign() const {
   if (missing_ || !is_store_whole() || awaits_newer_log() || now_ < resigned_until_) return false;
   return std::any_of(configurations_.begin(), configurations_.end(),
@@ -398,14 +411,16 @@ void Node::fill_committed(Output& output) {
   evict();
 }
 
-// A store that is damaged, or takes its entries from the disk, holds none in memory: the member goes on acknowledging.
+// Drops durable, applied entries when the cache is over its limit. If the store is damaged or is replaying entries from
+// disk, committed entries are dropped without being applied. Otherwise the cache would fill up and this member would
+// stop acknowledging appends.
 void Node::evict() {
   const bool needs_cache = !is_store_damaged_ && applied_.next() >= log_.cached_from();
   log_.evict(std::min(needs_cache ? applied_ : committed_, log_.durable_index()), options_.cache_bytes_max);
 }
 
-// Sends a follower's queued proposals to its leader, in messages that the peer protocol accepts. A member that has
-// become leader meanwhile appends them itself.
+// Sends a follower's queued proposals to its leader, in batches that fit the message limits. If this member has become
+// leader meanwhile, it appends them itself.
 void Node::flush_forwards() {
   ForwardedProposals batch;
   std::size_t batch_bytes = 0;
@@ -457,7 +472,8 @@ base::Instant Node::next_deadline() const {
   if (role_ != Role::leader) return election_deadline_;
   base::Instant deadline = std::min(heartbeat_deadline_, quorum_deadline_);
   if (transfer_target_) deadline = std::min(deadline, transfer_deadline_);
-  // Also between two narrow rounds, so that the timer need not be set for each of them.
+  // Wake up when a ReadIndex round that went to only some voters must be sent to all. The deadline is also kept between
+  // two such rounds, so that the timer need not be set again for each round.
   if (is_round_narrow_ && (reads_.is_running() || now_ < patience_end_)) deadline = std::min(deadline, patience_end_);
   if (is_in_burst()) deadline = std::min(deadline, burst_end_);
   return deadline;

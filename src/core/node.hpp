@@ -1,14 +1,17 @@
-// Node: one member's Raft state machine. Pure: every input is a value (time, message, proposal, durable completion),
-// every effect is in the Output that `take_output` returns. Owned by replica::Replica on the replica's thread; the
-// simulator runs the same code. It does not store, send, apply or wait.
+// Node is the Raft state machine of one member. It does no I/O: it never stores, sends, applies or waits. Every input
+// is a value (the time, a message, a proposal, a completed write), and every effect is in the Output that take_output()
+// returns. replica::Replica owns the Node and uses it on the replica's thread. The simulator runs the same code.
 //
-// The contract of Output, in order:
-//   1. `persist` goes to the log; when it is on stable storage the owner calls on_persisted(token), in the order of the
-//      tokens.
-//   2. `messages` may leave at once, also before the write (a leader's appends travel while its own disk writes).
-//   3. `after_persist` leaves only when everything handed to the log so far is durable: votes and acknowledgements.
-//   4. `committed` is applied in order, exactly once.
-// Sources: Ongaro's thesis, sections named at each function; PreVote §9.6; CheckQuorum §6.2; ReadIndex §6.4.
+// The owner must handle each Output in this order:
+// 1. Write `persist` to the log. Once it is on stable storage, call on_persisted(token). Tokens must be reported in
+//    order.
+// 2. Send `messages`, which need not wait for the write. So a leader's appends travel while its own disk is writing.
+// 3. Send `after_persist` only once everything handed to the log so far is durable. These messages are votes and
+//    acknowledgements.
+// 4. Apply `committed` in order, exactly once.
+//
+// Section numbers in the comments refer to Ongaro's thesis. It describes PreVote in §9.6, CheckQuorum in §6.2 and
+// ReadIndex in §6.4.
 #pragma once
 
 #include <map>
@@ -35,85 +38,104 @@ enum class Role : std::uint8_t { follower, pre_candidate, candidate, leader };
 
 struct NodeOptions {
   NodeId id;
-  base::Duration election_timeout = base::milliseconds(1000);  // T: a follower waits between T and 1.5 T
+  // A follower that hears no leader campaigns after a random time between 1 and 1.5 times this value.
+  base::Duration election_timeout = base::milliseconds(1000);
   base::Duration heartbeat_interval = base::milliseconds(100);
   WindowLimits window;
-  std::size_t append_bytes_max = 256UL << 10;  // payload of one append message; one larger entry may exceed it
-  std::size_t cache_bytes_max = 64UL << 20;    // entries kept in memory for followers and apply
-  // A leader refuses proposals while this many bytes are uncommitted, or as many committed ones are not on its own
-  // disk.
+  // The limit on the payload of one append message. A single larger entry may exceed it.
+  std::size_t append_bytes_max = 256UL << 10;
+  // The limit on the size of the entries that are cached in memory for replication and for applying.
+  std::size_t cache_bytes_max = 64UL << 20;
+  // A leader refuses proposals while this many bytes are uncommitted. It also refuses them while entries that are not
+  // on its own disk yet exceed the cache limit by this many bytes.
   std::size_t uncommitted_bytes_max = 64UL << 20;
-  std::size_t apply_entries_max = 1024;  // entries of one Output::committed
-  // A learner may get a vote when it lacks at most this many entries: about a second of appends.
+  std::size_t apply_entries_max = 1024;  // The limit on the number of entries in one Output::committed.
+  // A learner may be promoted when it lags behind by at most this many entries. The default is about one second of
+  // appends.
   std::uint64_t promotion_lag_entries_max = 4096;
-  // Reads that trust the clocks instead of asking a quorum (thesis §6.4.1). All members of a cluster must agree on it:
-  // each promises to vote for nobody within an election time-out of having heard its leader, restarts included.
+  // If true, the leader serves reads under a clock-based lease instead of contacting a quorum (thesis §6.4.1). All
+  // members of a cluster must use the same value. With it, each member promises not to vote for one election timeout
+  // after it has heard from its leader, even across a restart.
   bool lease_reads = false;
-  // By how much two members' clocks may drift apart, in parts of 1000, while a lease is trusted.
+  // The clock drift between two members that lease reads tolerate, in parts per thousand.
   std::uint32_t lease_drift_permille = 100;
-  // While its own disk and a follower are both busy, a leader gathers up to so many bytes for that follower's next append.
-  // The follower could not write them any earlier. Zero: entries leave at once.
+  // While the leader's disk and a follower are both busy, the leader holds back up to this many bytes to batch them
+  // into that follower's next append. The follower could not have written them any earlier. If the value is zero,
+  // entries are sent immediately.
   std::size_t gathered_bytes_max = 0;
-  // While writes follow each other within this time, the commit index travels with the next entries, and in a message of
-  // its own only after this time. After a large batch it is up to four times as long. A follower whose clients wait for
-  // the index is told at once. Zero: every follower is.
+  // During a burst of writes, the leader sends a new commit index with the next entries, and sends it in a separate
+  // message only after this delay. Writes form a burst while they follow each other within this time. After a large
+  // batch, the delay is up to four times as long. A follower whose clients wait for the commit is notified immediately.
+  // If the value is zero, all followers are notified immediately.
   base::Duration commit_notice_delay{0};
-  // While rounds of reads follow each other within this time, a round goes to the majority that has confirmed the last
-  // one, and to the others only after this time. Zero: every round goes to all.
+  // While ReadIndex rounds follow each other within this time, the leader sends each round only to the majority that
+  // confirmed the previous one. It contacts the other members only if the round is still unconfirmed after this time.
+  // If the value is zero, every round goes to all members.
   base::Duration read_round_patience{0};
-  // This long after the last one, an append may leave although the window is full, and a round of reads although one is
-  // under way. So a long round trip makes no request wait for an earlier one. Zero: neither may.
+  // Once this time has passed since the last append, another append may be sent even if the flow-control window is
+  // full. Likewise, another ReadIndex round may start while one is in flight. So on a slow link, a request does not
+  // wait for the round trip of an earlier one. Zero disables both exceptions.
   base::Duration pipeline_interval{0};
 };
 
-// In HardState::vote: the member may have forgotten a vote in this term, and gives none.
+// A special value for HardState::vote. It means that the member does not vote in this term, because it may have voted
+// already and forgotten.
 inline constexpr NodeId abstention{UINT64_MAX};
 
-// Appends to one follower, or rounds of reads, that pipeline_interval lets be under way.
+// The limit on the appends to one follower, and on the ReadIndex rounds, that may be in flight through
+// NodeOptions::pipeline_interval.
 inline constexpr std::size_t pipelined_max = 512;
 
 struct NodeStart {
   HardState hard_state;
   LogStart log;
-  Index applied;                // of the state machine; committed by definition
-  Configuration configuration;  // in force at `applied`; later configuration entries are found in the log
+  Index applied;  // The last index that the state machine has applied. It is therefore committed.
+  // The configuration in effect at `applied`. Node finds any later configurations in the log.
+  Configuration configuration;
   base::Instant now;
   std::uint64_t rng_seed = 0;
-  // When the first campaign begins, if not after an election time-out: its pre-vote disturbs no live leader. A member
-  // that is alone campaigns at once.
+  // If set, the first campaign starts after this delay instead of after an election timeout. That is harmless, because
+  // a pre-vote does not disturb a live leader. The only member of a cluster then campaigns immediately.
   std::optional<base::Duration> first_election_delay;
-  // The newest term that other members have told this one since its start. It does not vote in terms up to there: if
-  // its disk is older than it was, it may have forgotten a vote.
+  // The newest term that peers have reported since this member started. The member does not vote in this term or an
+  // earlier one, because it may have forgotten a vote if its disk was restored from an older copy.
   Term known_term{};
-  std::vector<Acknowledged> acknowledged{};  // by each member, as far as this one knew before the restart
-  std::optional<MissingEntry> missing{};     // as missing() was before the restart
-  // Set if the store is damaged. `applied` is then any entry that is known to be committed, and `configuration` is the one
-  // at this earlier index; it may be empty.
+  // The newest committed entry that each member had acknowledged, as far as this member knew before the restart.
+  std::vector<Acknowledged> acknowledged{};
+  // The committed entry that this member's log was known to lack before the restart (Node::missing()).
+  std::optional<MissingEntry> missing{};
+  // Set if the store is damaged. In that case `applied` may be any index that is known to be committed. `configuration`
+  // is then the configuration at the earlier index `damaged_at`, and may be empty.
   std::optional<Index> damaged_at{};
-  Lineage lineage{};  // see lineage_of(); without spans it is made from the log alone
+  // The saved summary of the log's terms, which is passed to lineage_of(). If it has no spans, the lineage is built
+  // from the log alone.
+  Lineage lineage{};
 };
 
 // The point at which another member's log diverges from this member's log (docs/decisions/0011).
 struct Fork {
-  Index index;          // the first entry that is known to differ
-  Term seen_in_term{};  // set if an append of this term has shown the fork, and not the member's lineage
+  Index index;  // The index of the first entry that is known to differ between the two logs.
+  // The term of the append request that revealed the fork. It is zero if the fork was found by comparing lineages from
+  // a handshake.
+  Term seen_in_term{};
 };
 
-// What the own log still takes.
+// The free space in this member's log.
 struct LogRoom {
-  std::uint64_t bytes = ample_room_bytes;  // until it is full
-  std::uint64_t reserve_bytes = 0;         // of a leader's commands, once it is full
+  std::uint64_t bytes = ample_room_bytes;  // The number of bytes that can be appended before the log is full.
+  // The number of bytes of commands from the leader that the log still accepts once it is full.
+  std::uint64_t reserve_bytes = 0;
 };
 
-// Entries that a member without a leader has fetched from another one.
+// Log entries that a member without a leader has fetched from another member.
 struct Fetched {
   EntryId prev;
   std::vector<Entry> entries;
-  // The end of the log that they belong to, unless they are known to be committed.
+  // The last entry of the log from which `entries` were fetched. It is unset if `entries` are known to be committed.
   std::optional<EntryId> uncommitted_end{};
 };
 
-// The last entry that a snapshot covers, and the configuration in force there.
+// The last entry that a snapshot covers, and the configuration in effect at that entry.
 struct SnapshotPoint {
   Index index;
   Term term;
@@ -121,14 +143,17 @@ struct SnapshotPoint {
 };
 
 struct Persist {
-  std::uint64_t token = 0;  // grows by one
+  std::uint64_t token = 0;  // Identifies this write in on_persisted(). It increases by one with each Persist.
   std::optional<HardState> hard_state;
-  // The log begins anew after this entry, before `entries`: a snapshot, already durable, has replaced it.
+  // If set, the log is emptied and restarts after this entry before `entries` are written. A snapshot that is already
+  // durable has replaced the old log.
   std::optional<TermRun> reset;
-  std::vector<Entry> entries;  // contiguous; replaces anything from its first index on
+  // The entries to write, with consecutive indexes. They replace any existing entries from their first index on.
+  std::vector<Entry> entries;
 };
 
-// Entries that memory no longer holds, for a follower or for this member's own mended store. Answer with on_log_read.
+// A request to read entries from disk because they are no longer in memory. They are for the follower `peer`, or for
+// this member's repaired store if `peer` is its own id. The owner passes the entries to on_log_read().
 struct LogRead {
   NodeId peer;
   Index first;
@@ -137,19 +162,23 @@ struct LogRead {
 
 struct ReadResult {
   std::uint64_t tag = 0;
-  std::optional<Index> index;  // nothing: refused (leader changed or unknown); a new read must be started
-  // Of the leader that has confirmed it. `index` may never be committed: an applied entry of a later term serves as well.
+  // The read index. It is unset if the read was refused because the leader changed or is unknown, and the caller must
+  // then start a new read.
+  std::optional<Index> index;
+  // The term of the leader that confirmed the read. The entry at `index` may never be committed, so the read may also
+  // be served once an entry of a later term is applied.
   Term term{};
 };
 
-// A proposal of this member that the leader did not append, so proposing it again cannot apply it twice.
+// A proposal from this member that the leader did not append. It is safe to propose again, because it cannot be applied
+// twice.
 struct RejectedProposal {
   RequestId request;
   base::Errc reason = base::Errc::not_leader;
 };
 
-// A follower needs entries that the log has released. Send it a snapshot newer than `after`, then call
-// on_snapshot_sent.
+// Reports that the follower `peer` needs entries that are no longer in the log. The owner sends it a snapshot that is
+// newer than `after`, and then calls on_snapshot_sent().
 struct SnapshotWanted {
   NodeId peer;
   Index after;
@@ -163,7 +192,8 @@ struct Output {
   std::vector<ReadResult> reads;
   std::vector<RejectedProposal> rejected;
   std::vector<LogRead> log_reads;
-  std::vector<SnapshotWanted> snapshots;  // one each time that a follower falls behind
+  // The followers that need a snapshot. A follower is listed once each time that it falls behind the start of the log.
+  std::vector<SnapshotWanted> snapshots;
 
   [[nodiscard]] bool empty() const;
 };
@@ -172,84 +202,103 @@ class Node {
  public:
   Node(NodeOptions options, NodeStart start);
 
-  // Inputs. `now` never goes backwards.
+  // The on_*() functions are the inputs of the state machine. `now` must never decrease from one call to the next.
   void on_tick(base::Instant now);
   void on_message(base::Instant now, Message message);
   void on_persisted(base::Instant now, std::uint64_t token);
-  // Leader: appends the proposal. Follower: sends it to the leader. On an error nothing was appended: no_leader (none
-  // is known, or leadership is being transferred), too_many_requests (too much is uncommitted), request_too_large.
+  // Appends the proposal on a leader, or forwards it to the leader on a follower. If an error is returned, nothing was
+  // appended. The errors include no_leader (no leader is known, or the leadership is being transferred),
+  // too_many_requests (too much is uncommitted) and request_too_large.
   base::Result<void> on_propose(base::Instant now, Proposal proposal);
-  // The same for a change of the configuration. `request` is on its entry; for a change through a joint configuration,
-  // on the entry that leaves it. A leader also refuses with change_in_progress, learner_not_ready, quorum_at_risk,
-  // last_whole_store, only_copy_damaged, and with the errors of next_configuration.
+  // Proposes a configuration change, in the same way as on_propose(). The change's entry carries `request`. If the
+  // change needs a joint configuration, the entry that leaves the joint configuration carries it instead. A leader may
+  // also fail with change_in_progress, learner_not_ready, quorum_at_risk, last_whole_store, only_copy_damaged, or an
+  // error of next_configuration().
   base::Result<void> on_propose_change(base::Instant now, RequestId request, ConfigurationChange change);
-  // A linearizable read. Its answer comes in Output::reads with `tag`, unless a message was lost.
+  // Starts a linearizable read. The result appears in Output::reads with the same `tag`, unless a message is lost.
   base::Result<void> on_read(base::Instant now, std::uint64_t tag);
-  // The entries that an Output::LogRead asked for; empty when the log has released them.
+  // Delivers the entries that an Output::LogRead requested. `entries` is empty if the log no longer has them.
   void on_log_read(base::Instant now, NodeId peer, std::vector<Entry> entries);
-  // Leader: a snapshot at `index` is on its way. For a while the log keeps what follows it (releasable_behind_healthy).
+  // Tells the leader that a snapshot at `index` is being sent to `peer`. The log then keeps the entries after `index`
+  // for a while; see releasable_behind_healthy().
   void on_snapshot_started(NodeId peer, Index index);
-  // Leader: the follower has said that it holds the snapshot up to `index`.
+  // Tells the leader that `peer` has confirmed installing the snapshot that ends at `index`.
   void on_snapshot_sent(base::Instant now, NodeId peer, Index index);
-  // False when this member's log already leads up to `index`: the snapshot would bring it nothing.
+  // Returns true if a snapshot that ends at this entry would be useful. It is not if this member has already committed
+  // `index`, or its log contains the entry.
   [[nodiscard]] bool needs_snapshot(Index index, Term term) const;
-  // The state machine and its storage are those of the snapshot, durably. The log follows with the next Persist. Call
-  // it only when needs_snapshot() says so.
+  // Resets the Raft state to a snapshot that has already replaced the store durably. The next Persist resets the log on
+  // disk. Call it only if needs_snapshot() returns true.
   void install_snapshot(base::Instant now, SnapshotPoint point);
-  // The store cannot be used any more. Nothing is applied until another one comes, from a leader or from a repair.
+  // Reports that the store is damaged and unusable. No entry is applied until a leader's snapshot or a repair replaces
+  // the store.
   void on_store_damaged(base::Instant now);
-  // This member holds_only_copy(), has found damage in its store, and goes on with that store. It adds no member meanwhile.
+  // Sets whether this member keeps using a damaged store because it holds the cluster's only copy (holds_only_copy()).
+  // No member can be added while it does.
   void set_lone_damage(bool is_damaged) { has_lone_damage_ = is_damaged; }
-  // The log holds everything behind this committed entry.
+  // Returns true if the log contains the given committed entry's position and every entry after it, so that a store at
+  // that entry can catch up from the log.
   [[nodiscard]] bool can_apply_behind(Index index, Term term) const;
-  // As install_snapshot(), for a store from any member. Call it only when can_apply_behind() or needs_snapshot() says so.
+  // Resumes applying entries on a repaired store that ends at `point`. It is like install_snapshot(), but the store may
+  // come from any member. Call it only if can_apply_behind() or needs_snapshot() returns true.
   void on_store_mended(base::Instant now, SnapshotPoint point);
-  // Ignored unless the log holds `prev`. Uncommitted entries are taken only from a log that is newer than the own one.
+  // Appends entries that were fetched from another member. They are ignored unless the log contains `fetched.prev`.
+  // Uncommitted entries are accepted only from a log that is more up to date than this member's.
   void on_fetched(base::Instant now, Fetched fetched);
-  // This process was suspended, or its clock jumped, so nothing that it believed about time still holds. The lease
-  // ends, and an election timer that has run out starts again. With lease_reads a follower's promise to vote for nobody
-  // starts again too.
+  // Reports that this process was suspended or that its clock jumped, so its timers cannot be trusted. A leader drops
+  // its read lease. A follower restarts its election timer if it has expired. With lease_reads, a follower also
+  // restarts the period in which it refuses to vote.
   void on_stall(base::Instant now);
-  // A new connection to `peer`: appends in flight on the old one are gone.
+  // Reports a new connection to `peer`. Appends that were in flight on the old connection count as lost.
   void on_peer_connected(NodeId peer);
-  // All connections with `peer` have ended, and a handshake has failed since. If it is the leader, an election begins now.
+  // Reports that all connections to `peer` have closed and that a new handshake has failed. If `peer` is the leader, an
+  // election starts without waiting for the election timeout.
   void on_peer_gone(base::Instant now, NodeId peer);
-  // Every member has said that it knows promises, and that it tells where its log ends.
+  // Sets whether every member's protocol version supports promises (AppendRequest::promised) and reports the end of its
+  // log. The leader sends promises only if all do.
   void set_all_know_promises(bool do_all_know) { do_all_know_promises_ = do_all_know; }
-  // What another member told this one when they connected. May change missing(), which must be durable before anything
-  // of the next output leaves.
+  // Handles the Raft state that `member` reported in its handshake. This may change missing(). The owner must make that
+  // change durable before it sends anything from the next Output.
   void on_told(base::Instant now, NodeId member, const Testimony& testimony);
-  // Where the logs of the members end that have answered a round of questions. Call it after every round.
+  // Reports the last log entry of each member that responded to a polling round. Call it after every round.
   void on_log_ends(base::Instant now, const std::map<NodeId, EntryId>& ends);
-  // Entries up to `upto` will not be read again: see releasable().
+  // Reports that the log has discarded the entries up to `upto`, so they will not be read again. See releasable().
   void on_released(Index upto) { log_.release(upto); }
-  // While a reason is set, this leader refuses proposals with it (no_space), and this follower takes commands from its
-  // leader only into its reserve. Empty: both append again.
+  // Sets or clears the error, such as no_space, that applies while the log is full. While it is set, a leader refuses
+  // proposals with that error, and a follower accepts commands only as far as they fit into the log's reserve.
   void set_refusal(std::optional<base::Errc> reason) { refusal_ = reason; }
-  // What the log says, which has not seen the entries of the next Persist.
+  // Sets the free space that the on-disk log reports. Node subtracts the entries of the next Persist, which that log
+  // has not seen yet.
   void set_room(LogRoom room);
-  // While the own disk is stalled: a leader hands over to a member that answers, or else stops leading, neither of
-  // which needs the disk. A follower does not campaign: its own vote could not become durable.
+  // Sets whether this member's disk is stalled. A stalled leader transfers the leadership to a responsive member, and
+  // steps down if the transfer fails. Neither step needs the disk. A stalled follower does not campaign, because its
+  // vote for itself could not become durable.
   void set_disk_stalled(bool is_stalled) { is_disk_stalled_ = is_stalled; }
-  // Members whose process is about to end: this leader does not hand over to them.
+  // Sets the members that are shutting down. A leader never transfers the leadership to them.
   void set_leaving(std::set<NodeId> leaving) { leaving_ = std::move(leaving); }
-  // Members that are sick: this leader hands over to them only if no other can lead.
+  // Sets the members that are sick (slow or cut off). A leader transfers the leadership to one of them only if no other
+  // member can lead.
   void set_sick(std::set<NodeId> sick) { sick_ = std::move(sick); }
-  // Leader: hands leadership to the voter that holds most (thesis §3.10). False when there is nobody to hand it to.
+  // Starts a leadership transfer to the most up-to-date eligible voter (thesis §3.10). Returns false if there is none,
+  // or if this member is not the leader.
   bool transfer_leadership(base::Instant now);
-  // Leader: the same, but only to one of these. False when none of them can lead and keeps up.
+  // Starts a leadership transfer to the best successor among `members`. Returns false if none of them is able to lead
+  // and keeps up with the log.
   bool transfer_leadership_to(base::Instant now, const std::set<NodeId>& members);
 
-  // Leader: stops leading without a transfer, which would need its entries to arrive. It asks a follower to campaign at once, and
-  // does not campaign itself until it has heard another leader, or for some election time-outs: its longer log would win.
+  // Makes this leader step down without a leadership transfer, which would require its entries to reach a follower. It
+  // asks a follower to campaign immediately. This member's longer log would win the election again, so it does not
+  // campaign until it hears from another leader or several election timeouts have passed.
   void resign(base::Instant now);
 
-  // Leader: the configuration that this change would lead to, or why it would be refused. Changes nothing.
+  // Returns the configuration that `change` would produce, or the error with which the leader would refuse it. It
+  // changes nothing, and succeeds only on the leader.
   [[nodiscard]] base::Result<Configuration> check_change(const ConfigurationChange& change) const;
 
-  // Without `can_apply` committed entries stay for a later output.
+  // Returns the effects of all inputs since the last call. If `can_apply` is false, committed entries are held back for
+  // a later Output.
   [[nodiscard]] Output take_output(bool can_apply = true);
-  // When on_tick has to be called at the latest.
+  // Returns the latest time at which on_tick() must be called.
   [[nodiscard]] base::Instant next_deadline() const;
 
   [[nodiscard]] NodeId id() const { return options_.id; }
@@ -257,75 +306,95 @@ class Node {
   [[nodiscard]] Term term() const { return hard_state_.term; }
   [[nodiscard]] NodeId vote() const { return hard_state_.vote; }
   [[nodiscard]] NodeId leader() const { return leader_; }
-  // The leader is gone, and without evidence of that this member would still believe in it.
+  // Returns true during a fast failover: this member has detected that the leader's process exited, and the election
+  // timeout since its last contact has not expired yet.
   [[nodiscard]] bool is_failing_over() const { return leader_.is_zero() && now_ < failover_end_; }
-  // A request that needs a leader has reason to wait for its answer.
+  // Returns true if a leader is known or is about to be elected by a fast failover. A request that needs a leader
+  // should then wait instead of failing.
   [[nodiscard]] bool expects_leader() const { return !leader_.is_zero() || is_failing_over(); }
   [[nodiscard]] Index committed() const { return committed_; }
-  // The newest index that a leader has called committed. On a member that is behind, its log does not reach there.
+  // Returns the highest commit index that this member has learned of. If the member lags behind, this is past the end
+  // of its log.
   [[nodiscard]] Index known_committed() const { return known_committed_; }
   [[nodiscard]] std::size_t uncommitted_bytes() const { return uncommitted_bytes_; }
   [[nodiscard]] Index handed_to_apply() const { return applied_; }
   [[nodiscard]] bool is_store_damaged() const { return is_store_damaged_; }
-  // No other member votes, and none has acknowledged an entry.
+  // Returns true if this member holds the cluster's only copy of the data: no other member is a voter, and no learner
+  // has acknowledged an entry.
   [[nodiscard]] bool holds_only_copy() const;
   [[nodiscard]] bool has_lone_damage() const { return has_lone_damage_ && holds_only_copy(); }
-  // A mended store has made up for the damaged one once it has applied this entry.
+  // Returns the index that a repaired store must apply before it counts as intact again.
   [[nodiscard]] Index whole_at() const { return whole_at_; }
-  // The next entries to be applied are being read from the disk.
+  // Returns true while the next entries to apply must be read from disk and are not available yet.
   [[nodiscard]] bool waits_for_own_log() const { return is_reading_back_ || has_unreadable_entry_; }
-  // An entry that a mended store needs is damaged on the disk. on_fetched() can make up for it.
+  // Returns true if an entry that a repaired store must apply is damaged in the on-disk log. on_fetched() can supply it
+  // from another member.
   [[nodiscard]] bool has_unreadable_entry() const { return has_unreadable_entry_; }
   [[nodiscard]] const LogView& log() const { return log_; }
   [[nodiscard]] EntryId last_entry() const { return {log_.last_index(), log_.last_term()}; }
-  // A member that answers has a newer log. This one does not campaign until it has those entries.
+  // Returns true if a responsive member has a more up-to-date log. This member does not campaign until it has those
+  // entries.
   [[nodiscard]] bool awaits_newer_log() const { return is_older(last_entry(), log_ends_.newest(last_entry())); }
-  // Leader: the voters whose logs have room are no majority.
+  // Returns true if this member is the leader and the voters with free log space do not form a majority.
   [[nodiscard]] bool are_followers_full() const;
-  // For use on the leader: whether member `id` reported in its last status that its log has no free space.
+  // Returns true if member `id` reported in its last status that its log has no free space. It is meaningful only on
+  // the leader.
   [[nodiscard]] bool has_full_log(NodeId id) const;
-  // Leader: the member is there, and has not said that its store is damaged.
+  // Returns true if member `id` responds and has reported that its store is intact. For other members, it is meaningful
+  // only on the leader.
   [[nodiscard]] bool has_whole_store(NodeId id) const;
   [[nodiscard]] const Configuration& configuration() const { return configurations_.back().configuration; }
   [[nodiscard]] bool is_transferring() const { return transfer_target_.has_value(); }
-  // The index of the entry, or of the snapshot, that brought configuration().
+  // Returns the index of the entry or the snapshot that introduced the current configuration().
   [[nodiscard]] Index configuration_index() const { return configurations_.back().index; }
-  // The configuration at committed(); configuration() may be newer, and may be truncated away.
+  // Returns the configuration at the commit index. configuration() may return a newer one, which a log truncation can
+  // still undo.
   [[nodiscard]] const Configuration& committed_configuration() const { return configurations_.front().configuration; }
-  // A change that is in the log and not committed yet.
+  // Returns true if the log contains a configuration entry that is not committed yet.
   [[nodiscard]] bool has_uncommitted_change() const { return configurations_.size() > 1; }
-  // Leader with lease_reads: a quorum has promised to elect nobody else before this.
+  // Returns true if this member is the leader, lease_reads is on, and a quorum has promised not to elect another leader
+  // until after `now`.
   [[nodiscard]] bool holds_lease(base::Instant now) const;
   [[nodiscard]] bool has_committed_in_term() const { return log_.term_at(committed_) == hard_state_.term; }
   [[nodiscard]] const std::map<NodeId, Progress>& progress() const { return progress_; }
-  // Leader: this member has answered within an election time-out, or is the leader itself.
+  // Returns true if member `id` has responded to this leader within the last election timeout, or is this member
+  // itself.
   [[nodiscard]] bool is_heard(NodeId id) const;
-  // The same, and the member has answered this leader at least once; is_heard() is true for a new leader before that.
+  // Returns true if is_heard(id) is true and the member has responded to this leader at least once. is_heard() alone is
+  // true for every member right after an election.
   [[nodiscard]] bool is_there(NodeId id) const;
-  // Leader: what a quorum would hold if the own disk were not waited for; zero on others.
+  // Returns the highest index that a quorum would hold if the leader's whole log were already durable on its own disk.
+  // Returns zero if this member is not the leader.
   [[nodiscard]] Index replicated_index() const;
-  // The newest committed entry that others have told of and that this log lacks; empty once the log holds it. Must
-  // survive a restart.
+  // Returns the newest committed entry that this member has learned of and that its log lacks. It is empty once the log
+  // holds the entry. The owner must persist it across restarts.
   [[nodiscard]] const std::optional<MissingEntry>& missing() const { return missing_; }
   [[nodiscard]] bool holds(const EntryId& committed) const;
-  // The members that hold another history. This member exchanges no messages with them.
+  // Returns the members whose logs have diverged from this member's committed history. This member exchanges no
+  // messages with them.
   [[nodiscard]] const std::map<NodeId, Fork>& forks() const { return forks_; }
   [[nodiscard]] bool is_forked(NodeId member) const { return forks_.contains(member); }
-  // Whether a member of the configuration is among them.
+  // Returns true if the log of any member of the current configuration has diverged from this member's committed
+  // history.
   [[nodiscard]] bool has_forks() const;
-  // The voters that are not known to hold another history are a majority.
+  // Returns true if a majority remains after excluding the voters whose logs are known to have diverged from this
+  // member's.
   [[nodiscard]] bool may_have_majority() const;
-  // Since this member started, a majority has told it of logs that lack entries which those members had acknowledged.
+  // Returns true if, since this member started, a majority has reported logs that lack entries which those same members
+  // had acknowledged. That means that their disks were restored from older copies.
   [[nodiscard]] bool has_met_restored_majority() const { return has_met_restored_majority_; }
-  // Should survive a restart: see NodeStart::lineage.
+  // Returns a summary of the log's terms, which members compare to detect diverged histories. The owner should persist
+  // it, and pass it back as NodeStart::lineage after a restart.
   [[nodiscard]] Lineage lineage() const;
-  // What this member tells another one when they connect.
+  // Returns the Raft state that this member reports to `member` in a handshake.
   [[nodiscard]] Testimony testimony_for(NodeId member);
   [[nodiscard]] std::vector<Acknowledged> acknowledged_by_all();
-  // Every member is known to hold all entries up to here. The leader computes it and tells the others.
+  // Returns the index up to which every member is known to hold all entries. The leader computes it and sends it to the
+  // followers.
   [[nodiscard]] Index releasable() const { return releasable_; }
-  // The same, counting only members that answer this leader; for one that is being sent a snapshot, what follows the
-  // snapshot is kept. On followers: releasable().
+  // Returns the index up to which every member that responds to this leader holds all entries. A member that is
+  // receiving a snapshot counts with the snapshot's index, so that the entries after it are kept. On a follower, it
+  // returns releasable().
   [[nodiscard]] Index releasable_behind_healthy() const;
   [[nodiscard]] std::string describe() const;
 
@@ -338,15 +407,17 @@ class Node {
   };
   struct PendingPersist {
     std::uint64_t token;
-    Term term;   // of `last`
-    Index last;  // up to here this write vouches for the log; replace_pending_writes() cuts it
+    Term term;  // The term of the entry at `last`.
+    // The index up to which the log is durable once this write completes. replace_pending_writes() lowers it after a
+    // truncation.
+    Index last;
   };
   struct KeptPreVote {
     base::Instant at;
     Message request;
   };
 
-  // node.cpp: terms, roles, the log
+  // These functions handle terms, roles and the log, and are defined in node.cpp.
   void set_term(Term term);
   void become_follower(Term term, NodeId leader);
   bool is_message_of_current_term(const Message& message);
@@ -368,31 +439,35 @@ class Node {
   [[nodiscard]] Message message_to(NodeId to, Term term, MessageBody body) const;
   [[nodiscard]] static std::size_t cost_bytes(const Entry& entry) { return entry.payload.size_bytes() + 64; }
 
-  // room.cpp
-  [[nodiscard]] bool do_all_voters_have_room() const;  // for what is uncommitted
+  // These functions handle logs that run out of space, and are defined in room.cpp.
+  // do_all_voters_have_room() returns true if no voter has reported too little space for the uncommitted entries.
+  [[nodiscard]] bool do_all_voters_have_room() const;
   [[nodiscard]] bool has_majority_with_room(std::size_t bytes) const;
   void drop_what_does_not_fit(std::vector<Entry>& entries);
 
-  // damaged_store.cpp
+  // These functions handle a damaged store and its repair, and are defined in damaged_store.cpp.
   void leave_damaged_store();
   void resume_apply(Index applied);
   void on_read_back(std::vector<Entry> entries);
   void fill_read_back(Output& output);
 
-  // promises.cpp
+  // These functions let a follower commit an entry that the leader has promised to be on its disk. They are defined in
+  // promises.cpp.
   [[nodiscard]] bool is_majority_with(NodeId follower) const;
-  [[nodiscard]] Index due_promise(NodeId follower, const Progress& progress) const;  // zero: none
+  // Returns the index that the leader should now report to `follower` as durable (promise), or zero if there is none.
+  [[nodiscard]] Index due_promise(NodeId follower, const Progress& progress) const;
   [[nodiscard]] Index make_promise(NodeId follower, Progress& progress);
   [[nodiscard]] Index read_index() const;
   void commit_promised();
   void forget_promise_of(NodeId peer);
 
-  // failover.cpp
+  // These functions speed up the election after the leader's process has exited, and are defined in failover.cpp.
   void keep_pre_vote(const Message& request);
-  // Decides which of two voters with evidence campaigns. Returns whether the pre-vote is granted.
+  // Decides whether this member or `asker` campaigns when both have detected that the leader exited. Returns true if
+  // this member grants the pre-vote of `asker`.
   [[nodiscard]] bool settle_turn(NodeId asker, const VoteRequest& request, bool would_grant);
 
-  // missing_entries.cpp
+  // These functions handle committed entries that this member's log lacks, and are defined in missing_entries.cpp.
   void note_missing(const EntryId& entry, bool was_acknowledged);
   void abstain(Term term);
   void note_known_term(Term term);
@@ -402,17 +477,18 @@ class Node {
   [[nodiscard]] bool may_hold_forgotten_entries(EntryId last) const;
   void note_acknowledged();
 
-  // forks.cpp
+  // These functions detect members whose logs hold a different committed history, and are defined in forks.cpp.
   [[nodiscard]] Index surely_committed() const;
   void note_lineage(NodeId member, const Testimony& testimony);
   void look_for_forks();
-  // True if the leader's entry at `index`, which has `term`, contradicts a committed entry.
+  // Records a fork and returns true if the leader's entry at `index` with `term` conflicts with a committed entry of
+  // this log.
   bool note_contradiction(NodeId leader, Index index, Term term);
   bool is_from_other_history(const Message& message);
   void add_fork(NodeId member, Fork fork);
   void note_restored_disk(NodeId member, EntryId last);
 
-  // follower.cpp
+  // These functions implement the follower's role, and are defined in follower.cpp.
   void follow(NodeId leader);
   void on_append(const Message& message, AppendRequest request);
   void on_heartbeat(const Message& message, const Heartbeat& heartbeat);
@@ -422,12 +498,12 @@ class Node {
   void on_read_index_response(const Message& message, const ReadIndexResponse& response);
   [[nodiscard]] bool is_leader_recent() const;
 
-  // candidate.cpp
+  // These functions implement the candidate's role, and are defined in candidate.cpp.
   void campaign(bool pre_vote, bool transfer);
   void on_vote_response(const Message& message, const VoteResponse& response);
   void count_own_vote();
 
-  // leader.cpp
+  // These functions implement the leader's role, and are defined in leader.cpp.
   void become_leader();
   void tick_leader();
   void replicate();
@@ -450,7 +526,8 @@ class Node {
   void append_configuration(RequestId request, const Configuration& configuration);
   void advance_configuration();
   void step_down_when_removed();
-  // The best of all voters, or only of these.
+  // Returns the best target for a leadership transfer, or null if there is none. If `among` is given, only those
+  // members are considered.
   [[nodiscard]] const std::pair<const NodeId, Progress>* best_successor(const std::set<NodeId>* among = nullptr) const;
   bool begin_transfer(const std::pair<const NodeId, Progress>* successor);
   [[nodiscard]] bool can_promote(NodeId learner) const;
@@ -474,32 +551,35 @@ class Node {
   base::Instant now_;
   Role role_ = Role::follower;
   HardState hard_state_;
-  HardState persisted_hard_state_;  // as last put into a Persist
+  HardState persisted_hard_state_;  // The hard state that was last put into a Persist.
   NodeId leader_;
-  Lineage lineage_;  // its commit index is not kept up to date
+  // A summary of the log's terms. Its `committed` field is not kept up to date; lineage() fills it in.
+  Lineage lineage_;
   LogView log_;
   Index committed_;
   Index known_committed_;
-  Index applied_;               // handed out in Output::committed
-  bool is_apply_busy_ = false;  // with entries that were handed out before the last output
+  Index applied_;               // The index of the last entry that was returned in Output::committed.
+  bool is_apply_busy_ = false;  // True if the owner is still applying entries from an earlier Output.
   std::vector<ConfigurationAt>
-      configurations_;  // the base, then one per configuration entry that may still be truncated
+      // The committed configuration, followed by one element for each uncommitted configuration entry in the log.
+      configurations_;
 
   bool is_store_damaged_ = false;
   bool has_lone_damage_ = false;
   Index whole_at_;
   bool is_reading_back_ = false;
   Index reading_back_from_;
-  std::vector<Entry> read_back_;  // from the own disk, to be applied next
+  std::vector<Entry> read_back_;  // Entries that were read back from this member's disk and are the next to be applied.
   bool has_unreadable_entry_ = false;
 
   base::Instant election_deadline_;
-  base::Instant leader_contact_;  // when a leader of this term was last heard
+  base::Instant leader_contact_;  // The time at which this member last heard from the leader of the current term.
   bool heard_leader_ = false;
-  base::Instant resigned_until_;  // see resign()
-  // The newest term whose leader has sent this run of the member an append that matched.
+  base::Instant resigned_until_;  // After resign(), this member does not campaign before this time.
+  // The newest term in which an append from the leader has matched this member's log since the process started.
   Term matched_term_;
-  Index fetched_commit_;  // committed by what another member said, not by a leader
+  // The commit index that was reached by fetching committed entries from another member, instead of through a leader.
+  Index fetched_commit_;
   std::optional<MissingEntry> missing_;
   AcknowledgedEntries acknowledged_;
   LogEnds log_ends_;
@@ -510,21 +590,29 @@ class Node {
   bool has_met_restored_majority_ = false;
 
   bool do_all_know_promises_ = false;
-  Index promised_;   // the highest promise of this term: a leader's own, or its leader's to a follower
-  NodeId promiser_;  // that leader; a follower forgets `leader_` after evidence or a time-out
-  Index accepted_;   // the last index that a follower has confirmed in this term, on this connection
+  // The highest index that the leader has promised in this term to be on its disk. A leader tracks the promises that it
+  // has sent, and a follower those that it has received.
+  Index promised_;
+  // The leader that sent `promised_`. It is kept separately, because a follower clears `leader_` when the leader exits
+  // or times out.
+  NodeId promiser_;
+  // The last index that this follower has acknowledged in the current term and on the current connection.
+  Index accepted_;
 
   base::Instant failover_end_;
   base::Instant next_failover_;
-  bool has_turn_ = false;  // in this failover; it has not given way to another voter
+  // True while this member intends to campaign in the current fast failover, and has not yielded to another voter.
+  bool has_turn_ = false;
   std::map<NodeId, KeptPreVote> kept_pre_votes_;
 
-  VoteMap votes_;                     // candidates
-  std::uint64_t own_vote_token_ = 0;  // the persist that carries the own vote; zero: not asked to be persisted yet
+  VoteMap votes_;  // The votes that this member has received in its current campaign.
+  // The token of the Persist that carries this candidate's vote for itself. It is zero until that Persist is created.
+  std::uint64_t own_vote_token_ = 0;
   bool own_vote_pending_ = false;
   bool campaign_is_transfer_ = false;
 
-  std::map<NodeId, Progress> progress_;  // leader: every other member
+  // The replication state of every other member. It is empty unless this member is the leader.
+  std::map<NodeId, Progress> progress_;
   ReadRounds reads_;
   base::Instant heartbeat_deadline_;
   base::Instant quorum_deadline_;
@@ -532,36 +620,55 @@ class Node {
   Index releasable_;
   std::optional<base::Errc> refusal_;
   LogRoom room_;
-  std::map<NodeId, MemberStatus> statuses_;  // of the members that have answered since the last campaign began
+  // The latest status of each member that has responded since this member's last campaign began.
+  std::map<NodeId, MemberStatus> statuses_;
   std::optional<NodeId> transfer_target_;
   base::Instant transfer_deadline_;
   bool transfer_sent_ = false;
   std::set<NodeId> leaving_;
   std::set<NodeId> sick_;
   bool is_disk_stalled_ = false;
-  bool has_tried_to_hand_over_ = false;  // leader: for its disk's sake, in this term
-  NodeId failed_successor_;              // leader: the last transfer went there, and has timed out
-  RequestId change_request_;             // leader: of the joint configuration that is under way
-  // Leader: when each heartbeat round that may still be answered was sent, and whether this term's lease is void for
-  // good: after a TimeoutNow its receiver may become leader at any time.
+  // True if this leader has already tried a leadership transfer in this term because of a stalled disk or a damaged
+  // store.
+  bool has_tried_to_hand_over_ = false;
+  NodeId failed_successor_;  // The target of this leader's last leadership transfer that timed out.
+  // The request that started the current joint configuration. The leader puts it on the entry that leaves that
+  // configuration.
+  RequestId change_request_;
+  // The id and send time of each heartbeat round that may still be answered, from which the leader computes its read
+  // lease. Once the leader has sent a TimeoutNow, `lease_is_void_` disables the lease for the rest of the term, because
+  // the receiver may become leader at any time.
   std::deque<std::pair<std::uint64_t, base::Instant>> round_times_;
-  bool is_gathering_ = false;         // entries have left since the own disk last finished a write
-  std::size_t gathered_bytes_ = 0;    // appended since then
-  std::size_t burst_writes_ = 0;      // proposals in a row, each before burst_end_
-  base::Instant burst_end_;           // up to four commit_notice_delay after the last commit
-  Index awaited_by_all_;              // the last entry that is no command
-  std::vector<NodeId> confirmed_by_;  // the last round of reads
-  bool is_round_narrow_ = false;      // the running round has gone to those alone
-  std::size_t narrow_rounds_ = 0;     // in a row
-  base::Instant last_read_round_;     // when it began
-  base::Instant patience_end_;        // read_round_patience after that
+  // True while the leader holds new entries back to batch them, because its disk is still writing entries that it has
+  // already sent.
+  bool is_gathering_ = false;
+  // The payload bytes that the leader has appended while it holds entries back for a batch.
+  std::size_t gathered_bytes_ = 0;
+  // The number of consecutive proposals in the current burst of writes, each of which arrived before `burst_end_` or
+  // while entries were uncommitted.
+  std::size_t burst_writes_ = 0;
+  // The time at which the current burst of writes ends. It is one to four times commit_notice_delay after the last
+  // commit.
+  base::Instant burst_end_;
+  // The index of the last no-op or configuration entry. All followers are notified of its commitment without delay.
+  Index awaited_by_all_;
+  std::vector<NodeId> confirmed_by_;  // The voters that confirmed the last ReadIndex round.
+  bool is_round_narrow_ = false;  // True if the current ReadIndex round was sent only to the voters in `confirmed_by_`.
+  // The number of consecutive ReadIndex rounds that were sent only to the voters in `confirmed_by_`.
+  std::size_t narrow_rounds_ = 0;
+  base::Instant last_read_round_;  // The time at which the last ReadIndex round began.
+  // The time at which a ReadIndex round that went to only some voters is sent to all. It is read_round_patience after
+  // the round began.
+  base::Instant patience_end_;
   bool lease_is_void_ = false;
 
   std::uint64_t next_token_ = 1;
-  Index persist_from_;  // first entry not yet put into a Persist; past the end when there is none
+  // The index of the first entry that has not been put into a Persist yet. It is past the end of the log if there is
+  // none.
+  Index persist_from_;
   std::deque<PendingPersist> pending_persists_;
   std::optional<TermRun> reset_to_persist_;
-  std::vector<Proposal> forwards_;  // follower: to the leader with the next output
+  std::vector<Proposal> forwards_;  // The proposals that this follower forwards to the leader with the next Output.
   Output output_;
 };
 

@@ -27,7 +27,7 @@ void Progress::on_sent(Index last, std::size_t bytes, Index commit, std::uint64_
     probe_round_ = round;
     return;
   }
-  if (last < next_) return;  // an append without entries takes no place in the window
+  if (last < next_) return;  // An append without entries does not use a slot in the flow-control window.
   in_flight_.push_back({last, bytes});
   in_flight_bytes_ += bytes;
   next_ = last.next();
@@ -51,7 +51,7 @@ void Progress::on_snapshot(Index index) {
 }
 
 bool Progress::on_rejected(Index rejected_prev, Index retry_next) {
-  // Entries up to match are known to match, so this rejection answers an earlier append.
+  // The entries up to `match_` are known to match, so this rejection is a stale response to an earlier append.
   if (rejected_prev <= match_) return false;
   if (state_ == State::probe && rejected_prev.next() != next_) return false;
   if (state_ == State::snapshot) return false;
@@ -61,7 +61,8 @@ bool Progress::on_rejected(Index rejected_prev, Index retry_next) {
 
 void Progress::on_heartbeat_response(const WindowLimits& limits, std::uint64_t round) {
   if (round > probe_round_) probe_sent_ = false;
-  // If the answers to a full window were lost, it would stay full for ever: free one place and find out (hazard S23).
+  // If the responses to a full window of appends were lost, the window would stay full forever. Free one slot, so that
+  // the next append reveals the follower's state (hazard S23).
   if (state_ == State::replicate && !in_flight_.empty() && !can_send(limits)) free_up_to(in_flight_.front().last);
 }
 

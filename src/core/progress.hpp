@@ -1,6 +1,6 @@
-// Progress: what the leader knows of one follower, and the flow control of its appends: one probe at a time until logs
-// are known to match, then a bounded pipeline (thesis §10.2.1), small because batches grow by themselves when the
-// window is full.
+// Progress holds the leader's replication state for one follower, and controls the flow of appends to it. The leader
+// sends one probe at a time until the logs are known to match, and then pipelines appends within a bounded window
+// (thesis §10.2.1). The window is small, because batches grow naturally while it is full.
 #pragma once
 
 #include <algorithm>
@@ -20,9 +20,9 @@ struct WindowLimits {
 class Progress {
  public:
   enum class State : std::uint8_t {
-    probe,      // where the logs match is not known; one append in flight
-    replicate,  // they match at `match`; appends are pipelined
-    snapshot,   // what it needs is no longer in the log
+    probe,      // The leader does not know where the logs match, and keeps only one append in flight.
+    replicate,  // The logs match up to match(), and appends are pipelined.
+    snapshot,   // The follower needs entries that are no longer in the log, so it gets a snapshot.
   };
 
   Progress(Index next, base::Instant now) : next_(next), last_contact_(now) {}
@@ -30,60 +30,67 @@ class Progress {
   [[nodiscard]] State state() const { return state_; }
   [[nodiscard]] Index match() const { return match_; }
   [[nodiscard]] Index next() const { return next_; }
-  // The commit index that the follower knows, or will know once all that was sent has arrived.
+  // Returns the commit index that the follower knows, or will know once all messages sent to it have arrived.
   [[nodiscard]] Index commit_sent() const { return std::max(commit_sent_, std::min(promised_, match_)); }
-  // The follower has clients that wait until it knows this index to be committed.
+  // Returns the highest index whose commitment the follower's clients are waiting for.
   [[nodiscard]] Index awaited() const { return awaited_; }
   void set_awaited(Index index) { awaited_ = std::max(awaited_, index); }
-  // What was promised to it on this connection. It commits that by itself.
+  // Returns the highest index that the leader has reported as durable on its own disk (promised) on this connection.
+  // The follower commits up to it without another message from the leader.
   [[nodiscard]] Index promised() const { return promised_; }
   void on_promised(Index index) { promised_ = index; }
-  // When entries last left for it.
+  // Returns when the leader last sent entries to this follower.
   [[nodiscard]] base::Instant last_entries() const { return last_entries_; }
   void set_last_entries(base::Instant now) { last_entries_ = now; }
-  // When the follower last answered. Until it has: when this leadership or its membership began.
+  // Returns when the follower last responded. Before the first response, it returns when this member became leader or
+  // when the follower joined.
   [[nodiscard]] base::Instant last_contact() const { return last_contact_; }
   [[nodiscard]] bool has_answered() const { return has_answered_; }
   [[nodiscard]] std::size_t in_flight_messages() const { return in_flight_.size(); }
   [[nodiscard]] std::size_t in_flight_bytes() const { return in_flight_bytes_; }
   [[nodiscard]] bool is_reading_log() const { return reading_log_; }
 
-  // May an append leave now?
+  // Returns true if flow control allows another append to be sent now.
   [[nodiscard]] bool can_send(const WindowLimits& limits) const;
 
   void on_contact(base::Instant now) {
     last_contact_ = now;
     has_answered_ = true;
   }
-  // An append that ends at `last` (== next - 1 when it carries no entries) was handed to the transport, after the
-  // heartbeats of `round`.
+  // Records that an append was handed to the transport. `last` is the index of its last entry, or next() - 1 if it has
+  // none. `round` is the newest heartbeat round that was sent before it.
   void on_sent(Index last, std::size_t bytes, Index commit, std::uint64_t round);
-  // Everything up to `index` is durable at the follower. Returns whether match advanced. If a probe was taken only in
-  // part (the follower's log is full), go on probing: the next one follows a heartbeat.
+  // Records that all entries up to `index` are durable on the follower, and returns true if match() advanced. If the
+  // follower accepted only part of a probe because its log is full, the state stays `probe`. The next probe is then
+  // sent after a heartbeat.
   bool on_accepted(Index index);
-  // The append after `rejected_prev` did not match. False for a late duplicate.
+  // Handles the rejection of the append whose previous index was `rejected_prev`, and resumes probing at `retry_next`.
+  // Returns false and changes nothing if the rejection is stale.
   bool on_rejected(Index rejected_prev, Index retry_next);
-  // The follower is alive but something that left before this round may have been lost: allow one more append (it will
-  // be refused or accepted).
+  // Handles a heartbeat response by allowing one more append. The follower is alive, but messages that were sent before
+  // heartbeat `round` may have been lost. Its response to the extra append shows whether they were.
   void on_heartbeat_response(const WindowLimits& limits, std::uint64_t round);
   void set_reading_log(bool reading) { reading_log_ = reading; }
-  // The log could not serve the read: go back to probing, after the next round of heartbeats.
+  // Handles a failure to read entries for this follower from the log. Probing resumes after the next round of
+  // heartbeats.
   void on_log_read_failed(std::uint64_t round);
   void become_snapshot() { reset(State::snapshot, next_); }
-  // The snapshot that is on its way to it.
+  // Records the last index of the snapshot that is being sent to this follower.
   void set_snapshot_index(Index index) {
     if (state_ == State::snapshot) snapshot_index_ = index;
   }
   [[nodiscard]] std::optional<Index> snapshot_index() const { return snapshot_index_; }
-  // The follower holds everything up to `index` by a snapshot. A probe finds out what it holds beyond.
+  // Records that the follower has installed a snapshot up to `index`. The leader then probes for any later entries that
+  // the follower holds.
   void on_snapshot(Index index);
-  // The newest heartbeat that the follower has answered left at `sent`. It votes for nobody else until an election
-  // time-out after that.
+  // Records that the follower has answered a heartbeat that was sent at `sent`. The follower will not vote for another
+  // member until one election timeout after that time.
   void on_lease(base::Instant sent) { lease_ = std::max(lease_.value_or(sent), sent); }
   void forget_lease() { lease_.reset(); }
   [[nodiscard]] std::optional<base::Instant> lease() const { return lease_; }
-  // A new connection: nothing in flight will be answered, and the follower may have restarted on an older disk. So
-  // match counts again only once the follower has confirmed it. Probing begins, or goes on, at the same place.
+  // Handles a new connection to the follower. The appends in flight will get no response, and the follower may have
+  // restarted on an older disk. So match() is reset to zero until the follower confirms it again. Probing starts, or
+  // continues, at the position that replication had reached.
   void on_connected();
 
  private:
@@ -108,7 +115,7 @@ class Progress {
   std::deque<InFlight> in_flight_;
   std::size_t in_flight_bytes_ = 0;
   bool probe_sent_ = false;
-  Index probe_last_;  // the last entry that the probe carried
+  Index probe_last_;  // The index of the last entry in the most recent probe.
   std::uint64_t probe_round_ = 0;
   bool reading_log_ = false;
 };

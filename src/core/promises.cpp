@@ -1,6 +1,8 @@
-// One round trip at a follower (docs/decisions/0023). Where the leader and a follower are a majority, the leader promises
-// that its disk holds an entry, and the follower commits the entry once its own disk does. The follower may answer before
-// the leader knows of the commit, so every read covers all promises.
+// Lets a follower answer its clients after one round trip to the leader instead of two (docs/decisions/0023). If the
+// leader and one follower form a majority, the leader sends that follower a promise, which states that an entry is
+// durable on the leader's disk. The follower commits the entry as soon as it is durable on its own disk too. The
+// follower may then answer a client before the leader knows of the commit, so every read index must cover all promised
+// entries.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -11,17 +13,21 @@ namespace whitewater::core {
 bool Node::is_majority_with(NodeId follower) const {
   if (!do_all_know_promises_ || !has_committed_in_term()) return false;
   if (has_uncommitted_change() || configuration().is_joint()) return false;
-  // A leader that no longer votes could not be elected again, and may be the only one that holds a promised entry.
+  // A leader that is no longer a voter makes no promises to followers. It might end up as the only holder of a promised
+  // entry, and it could not be elected again.
   if (!configuration().is_voter(options_.id)) return false;
   return is_quorum(configuration(), [&](NodeId id) { return id == options_.id || id == follower; });
 }
 
-// Only what the follower's clients wait for is promised, because reads have to wait for it too.
+// Returns the index that the leader should now report to `follower` as durable (promise), or zero if there is none. The
+// leader promises only entries that the follower's clients wait for, because all reads have to wait for promised
+// entries too.
 Index Node::due_promise(NodeId follower, const Progress& progress) const {
   const Index index = std::min({log_.durable_index(), progress.awaited(), progress.next().prev()});
   if (index <= std::max(committed_, progress.promised())) return {};
   if (options_.lease_reads || progress.state() != Progress::State::replicate) return {};
-  // Should the follower fail, another voter has to take the entry before any read goes on.
+  // Promise an entry only while every voter has log space. If this follower fails, another voter must be able to store
+  // the entry, or all reads would block.
   return is_majority_with(follower) && do_all_voters_have_room() ? index : Index();
 }
 
@@ -40,12 +46,15 @@ void Node::commit_promised() {
   const Index index = std::min(promised_, log_.durable_index());
   if (index <= committed_ || !log_.matches(index, hard_state_.term)) return;
   set_committed(index);
-  // The leader may end before its heartbeats tell of this commit.
+  // Record that both the leader and this member hold the committed entry. The leader may crash before its heartbeats
+  // report that.
   acknowledged_.note(promiser_, {index, hard_state_.term});
   acknowledged_.note(options_.id, {index, hard_state_.term});
 }
 
-// The peer may be a new run on an older disk, and is told now what it has held. A later commit would come too late for that.
+// Drops a leader's unused promise (its statement that entries are on its disk) when that leader reconnects. The leader
+// may have restarted on an older disk. The handshake tells it which committed entries it once held, and would not cover
+// an entry that this member commits afterwards.
 void Node::forget_promise_of(NodeId peer) {
   if (role_ != Role::leader && peer == promiser_) promised_ = {};
 }

@@ -27,7 +27,7 @@ Index quorum_index_in(const std::vector<Member>& voters, const std::function<Ind
   WW_ASSERT(voters.size() <= configuration_members_max);
   std::array<Index, configuration_members_max> matches;
   for (std::size_t i = 0; i < voters.size(); ++i) matches[i] = match_index(voters[i].id);
-  // The majority-th largest value is held by a majority.
+  // If a majority is k voters, the k-th largest match index is the highest index that a majority holds.
   const auto nth = matches.begin() + static_cast<std::ptrdiff_t>(majority(voters) - 1);
   std::nth_element(matches.begin(), nth, matches.begin() + static_cast<std::ptrdiff_t>(voters.size()),
                    std::greater<>());

@@ -1,6 +1,7 @@
-// ReadRounds: the leader's batched linearizable reads (thesis §6.4). Every broadcast of heartbeats has a round id,
-// never reused; a quorum's answers to a round that left after a read was queued confirm it, and no older answer can
-// (hazard S50). Several batches may be under way; they are confirmed in order.
+// ReadRounds batches linearizable reads on the leader (ReadIndex, thesis §6.4). Every broadcast of heartbeats is a
+// round with a unique id. A read is confirmed when a quorum answers a round that was sent after the read was queued.
+// Responses to earlier rounds never confirm it (hazard S50). Several batches may be in flight, and they are confirmed
+// in order.
 #pragma once
 
 #include <deque>
@@ -12,12 +13,12 @@
 namespace whitewater::core {
 
 struct ReadRequest {
-  NodeId origin;          // the member whose clients wait; may be the leader itself
-  std::uint64_t tag = 0;  // the origin's own
+  NodeId origin;          // The member whose clients wait for this read. It may be the leader itself.
+  std::uint64_t tag = 0;  // The id that the `origin` member gave to this read.
 };
 struct ConfirmedRead {
   ReadRequest request;
-  Index index;  // the origin serves the read once it has applied this
+  Index index;  // The read index. The requesting member serves the read once it has applied this index.
 };
 
 class ReadRounds {
@@ -29,29 +30,32 @@ class ReadRounds {
   [[nodiscard]] std::size_t waiting_count() const { return waiting_.size(); }
   [[nodiscard]] std::uint64_t round() const { return round_; }
 
-  // Called for each broadcast of heartbeats, with or without reads. Returns its id.
+  // Returns the id for a new broadcast of heartbeats. Call it for every broadcast, whether or not reads are waiting.
   std::uint64_t next_round() { return ++round_; }
-  // Begins a batch at this index, to be confirmed by the rounds from the next one on. Needs waiting reads.
+  // Moves the waiting reads into a new batch with the read index `index`. Only the next heartbeat round or a later one
+  // can confirm the batch. At least one read must be waiting.
   void start(Index index);
-  // `id` answered a heartbeat that carried `round`. Returns whether it counts for the oldest batch.
+  // Records that member `id` has answered a heartbeat of `round`. Returns true if the response counts towards
+  // confirming the oldest batch.
   bool on_ack(NodeId id, std::uint64_t round);
-  [[nodiscard]] bool has_ack(NodeId id) const;  // for the oldest batch
-  // Ends the oldest batch, which a quorum has confirmed, and returns its reads.
+  // Returns true if member `id` has answered a heartbeat that confirms the oldest batch.
+  [[nodiscard]] bool has_ack(NodeId id) const;
+  // Removes the oldest batch and returns its reads. Call it once a quorum has confirmed that batch.
   std::vector<ConfirmedRead> finish();
-  // Leadership is lost: returns all queued reads.
+  // Removes and returns all reads, both waiting and in flight. It is called when the leadership is lost.
   std::vector<ReadRequest> take_all();
 
  private:
   struct Batch {
-    std::uint64_t round;  // the first that confirms it
+    std::uint64_t round;  // The first heartbeat round whose responses can confirm this batch.
     Index index;
     std::vector<ReadRequest> reads;
   };
 
-  std::uint64_t round_ = 0;  // of the newest broadcast
+  std::uint64_t round_ = 0;  // The id of the newest broadcast of heartbeats.
   std::vector<ReadRequest> waiting_;
   std::deque<Batch> running_;
-  std::map<NodeId, std::uint64_t> acks_;  // the newest round that each has answered
+  std::map<NodeId, std::uint64_t> acks_;  // The newest heartbeat round that each member has answered.
 };
 
 }  // namespace whitewater::core

@@ -1,5 +1,6 @@
-// Full logs (docs/decisions/0023). A leader appends no more than a majority has room for, and a follower whose log is full
-// takes what is under way into its reserve. So every entry is committed, and no read waits for one that fits nowhere.
+// Handles logs that run out of space (docs/decisions/0023). A leader appends only as much as a majority has room for. A
+// follower whose log is full stores the entries that were already in flight in its reserved space. So every appended
+// entry can be committed, and no read waits for an entry that no majority can store.
 #include <algorithm>
 
 #include "core/node.hpp"
@@ -7,7 +8,7 @@
 namespace whitewater::core {
 namespace {
 
-// The log writes whole blocks.
+// The extra log space that an append may use, because the log writes in whole blocks.
 constexpr std::size_t append_overhead_bytes = 4096;
 
 }  // namespace
@@ -25,8 +26,9 @@ bool Node::do_all_voters_have_room() const {
   });
 }
 
-// Only where some voter is short of room do the silent ones count as having none. So does a voter that lacks committed
-// entries, because those come first.
+// Returns true if a majority has more than `bytes` of free log space, or if no voter has reported a shortage. Once any
+// voter is short of space, unresponsive voters count as having none. So do voters that lack committed entries, because
+// they must store those first.
 bool Node::has_majority_with_room(std::size_t bytes) const {
   return do_all_voters_have_room() || is_quorum(configuration(), [&](NodeId id) {
            if (id == options_.id) return true;
@@ -43,8 +45,9 @@ bool Node::has_full_log(NodeId id) const {
   return status != statuses_.end() && status->second.room_bytes == 0;
 }
 
-// The last room of a full log is for terms, votes and no-ops: without them nothing commits, and no space is freed. The
-// leader sends the dropped entries again.
+// Removes the first new command that does not fit into the log's reserve or into memory from `entries`, and everything
+// after it. The leader sends the removed entries again later. The last space of a full log is kept for terms, votes and
+// no-ops, because without them nothing commits and no space is ever freed.
 void Node::drop_what_does_not_fit(std::vector<Entry>& entries) {
   const bool is_memory_short = is_memory_full();
   if (!refusal_ && !is_memory_short) return;
