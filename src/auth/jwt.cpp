@@ -20,9 +20,10 @@ using net::bytes_of;
 using Signing = std::unique_ptr<EVP_MD_CTX, net::Freed<EVP_MD_CTX_free>>;
 using EcdsaSignature = std::unique_ptr<ECDSA_SIG, net::Freed<ECDSA_SIG_free>>;
 
-constexpr int rsa_bits_min = 2048;  // RFC 7518
+constexpr int rsa_bits_min = 2048;  // The minimum RSA key size that RFC 7518 requires.
 
-// Null for EdDSA, which has its own, and for a name that is no method.
+// Returns the hash function of a JWT signing method. Returns null for an unknown method, and for EdDSA, which has a
+// built-in hash.
 const EVP_MD* digest_of(std::string_view method) {
   const std::string_view family = method.substr(0, 2);
   if (method.size() != 5 || (family != "HS" && family != "RS" && family != "PS" && family != "ES")) return nullptr;
@@ -45,7 +46,8 @@ net::Key public_key_in(const std::string& pem) {
   return key;
 }
 
-// A token holds the two numbers of an ECDSA signature side by side, each of this size. OpenSSL has them in DER.
+// Returns the size in bytes of each of the two numbers (r and s) in an ECDSA signature. A JWT concatenates them at this
+// fixed size, whereas OpenSSL encodes them in DER.
 int number_bytes(const EVP_PKEY* key) { return (EVP_PKEY_get_bits(key) + 7) / 8; }
 
 std::string numbers_of_der(std::string_view der, int size) {

@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t password_bytes_max = 72;
 constexpr std::size_t password_hash_bytes = 60;
 
-// Empty when `setting` is not usable.
+// Hashes `password` with the cost and salt in `setting`. Returns an empty string if `setting` is invalid.
 std::string bcrypt(const std::string& password, const char* setting) {
   const auto work = std::make_unique<crypt_data>();
   const char* hash = crypt_rn(password.c_str(), setting, work.get(), sizeof *work);

@@ -1,5 +1,5 @@
-// Passwords as etcd keeps them: bcrypt. Hashing and checking take tens of milliseconds on purpose, so they never run on
-// the replica's thread. No state; any thread.
+// Hashes and checks passwords with bcrypt, as etcd does. Both operations deliberately take tens of milliseconds, so
+// they never run on the replica's thread. The functions have no state and may be called from any thread.
 #pragma once
 
 #include <string>
@@ -7,12 +7,15 @@
 
 namespace whitewater::auth {
 
-// bcrypt would ignore what follows the 72nd byte, or a zero byte.
+// Returns false if `password` is longer than 72 bytes or contains a zero byte, because bcrypt would silently ignore the
+// rest.
 [[nodiscard]] bool is_usable_password(std::string_view password);
-// With a new salt. `password` is usable, and `cost` is 4 to 31.
+// Returns the bcrypt hash of `password` with a new random salt. `password` must satisfy is_usable_password(), and
+// `cost` must be between 4 and 31.
 [[nodiscard]] std::string hash_password(const std::string& password, unsigned cost);
 [[nodiscard]] bool is_password_hash(std::string_view text);
-// Where `hash` is none, as for an unknown user, this takes as long as a hash of `cost` does.
+// Returns true if `password` matches `hash`. If `hash` is not a bcrypt hash, as for an unknown user, it still computes
+// a hash at `cost`. So the response time does not reveal whether the user exists.
 [[nodiscard]] bool check_password(const std::string& password, const std::string& hash, unsigned cost);
 
 }  // namespace whitewater::auth

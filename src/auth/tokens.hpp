@@ -1,6 +1,8 @@
-// Tokens: which login a token stands for. Every member takes the tokens of every other, without a write to the log: a
-// simple token is signed with a key that the store holds, a JWT with the operator's. A simple token lasts as long as it is
-// used, which each member counts for itself, as in etcd. Pure: the time comes in. Owned by the services; the replica's thread.
+// Tokens verifies auth tokens and returns the login that each one represents. Every member accepts the tokens of every
+// other member, without any write to the log. That works because a simple token is signed with a key in the replicated
+// store, and a JWT with the operator's key. As in etcd, each use of a simple token extends its lifetime, which each
+// member tracks separately. The class does no I/O and takes the time as an argument. The services own it and use it on
+// the replica's thread.
 #pragma once
 
 #include <cstdint>
@@ -15,9 +17,11 @@
 namespace whitewater::auth {
 
 struct TokenOptions {
-  std::optional<JwtKey> jwt{};  // none: simple tokens
+  std::optional<JwtKey> jwt{};  // The operator's JWT key. If it is unset, simple tokens are used.
   std::int64_t ttl_seconds = 300;
-  std::size_t remembered_max = 16'384;  // beyond it, the token that expires first is verified again at its next use
+  // The limit on cached verified tokens. When it is reached, the token that expires first is evicted, and is verified
+  // again at its next use.
+  std::size_t remembered_max = 16'384;
 };
 
 class Tokens {
@@ -25,9 +29,10 @@ class Tokens {
   explicit Tokens(TokenOptions options) : options_(std::move(options)) {}
 
   [[nodiscard]] const TokenOptions& options() const { return options_; }
-  // `cluster_key` is kv::AuthSettings::token_key, of a cluster with auth.
+  // Returns the key that signs and verifies tokens: the operator's JWT key if there is one, and otherwise a key made
+  // from `cluster_key`. `cluster_key` is the kv::AuthSettings::token_key of a cluster that uses auth.
   [[nodiscard]] const JwtKey& key(const std::string& cluster_key);
-  // Null for a token that is not valid. The claims last until the next call.
+  // Returns the claims of `token`, or null if it is invalid or has expired. The pointer is valid until the next call.
   [[nodiscard]] const Claims* verify(std::string_view token, const std::string& cluster_key, std::int64_t unix_s);
 
  private:
@@ -36,7 +41,8 @@ class Tokens {
   TokenOptions options_;
   std::string cluster_key_;
   std::optional<JwtKey> simple_;
-  // By their hashes, so that the time of a search tells nothing about a token.
+  // The cache of verified tokens. It is keyed by each token's hash, so that the duration of a lookup reveals nothing
+  // about a token.
   std::map<std::string, Claims, std::less<>> verified_;
 };
 

@@ -10,7 +10,9 @@ constexpr std::size_t window_cost_max = 256UL << 20;
 constexpr base::Duration wide_queueing_delay = base::milliseconds(10);
 constexpr base::Duration round_trip_lifetime = base::seconds(1);
 constexpr base::Duration applied_period = base::milliseconds(250);
-constexpr std::size_t modest_part = 8;  // of this member's own cost
+// The clients of other members count as low-volume if their cost, times this factor, is below the cost of this member's
+// clients.
+constexpr std::size_t modest_part = 8;
 
 }  // namespace
 
@@ -20,7 +22,8 @@ void AdmissionWindow::on_full(base::Instant now) {
 }
 
 void AdmissionWindow::on_modest_client(base::Instant now) {
-  // It grows again from there, and so sees the true round trip.
+  // When the window turns narrow, restart it from its minimum size. The queue is short while it grows again, so the
+  // true round-trip time can be measured.
   if (!narrow_until_) {
     size_ = narrow_cost_min;
     measurement_.reset();
@@ -36,7 +39,9 @@ void AdmissionWindow::on_applied(base::Instant now, std::size_t own_cost, std::s
   if (period.others_cost > 0 && period.others_cost * modest_part < period.own_cost) on_modest_client(now);
 }
 
-// Only a short queue can show that the round trip has grown. A longer round trip shrinks the window to such a queue.
+// Updates the estimate of the round-trip time. The estimate rises only from latencies measured with a short queue,
+// because others include queueing time. If the round trip really grows, the window shrinks until the queue is that
+// short.
 void AdmissionWindow::note_latency(base::Instant now, base::Duration latency, std::size_t under_way) {
   round_trip_ = std::min(latency, round_trip_.value_or(latency));
   if (under_way <= narrow_cost_min || size_ == size_min())
@@ -50,7 +55,8 @@ void AdmissionWindow::on_done(base::Instant now, std::size_t cost, base::Duratio
   note_latency(now, latency, under_way);
   if (narrow_until_ && now >= *narrow_until_) narrow_until_.reset();
   size_ = std::max(size_, size_min());
-  // Where nothing waits, the rate is that of the clients and tells nothing of the cluster.
+  // Discard the measurement if no request had to wait. The completion rate then reflects the clients' demand and not
+  // the cluster's capacity.
   if (measurement_ && !measurement_->is_full) measurement_.reset();
   if (!measurement_) return;
   measurement_->is_full = false;
@@ -60,7 +66,7 @@ void AdmissionWindow::on_done(base::Instant now, std::size_t cost, base::Duratio
   if (elapsed <= target) return;
   const double share = static_cast<double>(target.count()) / static_cast<double>(elapsed.count());
   const auto fitting = static_cast<std::size_t>(static_cast<double>(measurement_->done_cost) * share);
-  // One stall of a disk only halves it.
+  // The window shrinks by at most half per measurement, so that a single disk stall does not collapse it.
   size_ = std::clamp(std::max(fitting, size_ / 2), size_min(), window_cost_max);
   measurement_.reset();
 }

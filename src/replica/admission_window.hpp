@@ -1,10 +1,13 @@
-// AdmissionWindow: how much of its clients' work a member has under way at once. More would only wait in the log, where
-// nothing can overtake. So the window is what the cluster finishes in a target time, as measured while requests waited.
+// AdmissionWindow limits how much work a member's clients may have in flight at once. Any more would only queue in the
+// log, where no request can overtake another. So the window is the amount of work that the cluster completes in a
+// target time, measured while requests were waiting. The target time depends on the mode:
 //
-//   wide    two round trips and some more: a flood gets all that the cluster can do
-//   narrow  two round trips, while a modest client is there beside a flood: the disks get time to spare
+// - In wide mode, it is two round trips plus a queueing delay. A client that floods the member gets the cluster's full
+//   throughput.
+// - In narrow mode, it is two round trips, which leaves the disks some idle time. This mode applies while a low-volume
+//   ("modest") client is active during a flood.
 //
-// Costs are in bytes. See docs/decisions/0024. Pure; the replica's thread.
+// Costs are measured in bytes; see docs/decisions/0024. The class does no I/O and runs on the replica's thread.
 #pragma once
 
 #include <cstddef>
@@ -16,26 +19,31 @@ namespace whitewater::replica {
 
 class AdmissionWindow {
  public:
-  static constexpr std::size_t request_cost = 512;  // beside its bytes
+  // The fixed cost of each request, which is added to its size in bytes.
+  static constexpr std::size_t request_cost = 512;
   static constexpr std::size_t wide_cost_min = 1UL << 20;
   static constexpr std::size_t narrow_cost_min = 32UL << 10;
-  static constexpr base::Duration narrow_time = base::seconds(2);  // after the last sign of a modest client
+  // How long the window stays narrow after the last activity of a low-volume client.
+  static constexpr base::Duration narrow_time = base::seconds(2);
 
   [[nodiscard]] std::size_t size() const { return size_; }
-  // A request waits because the window is full.
+  // Reports that a request has to wait because the window is full.
   void on_full(base::Instant now);
-  // Requests of this cost have ended, the fastest after `latency`. `under_way` includes them.
+  // Reports that requests with a total of `cost` have completed, the fastest of them after `latency`. `under_way` is
+  // the cost of all requests in flight, including the completed ones.
   void on_done(base::Instant now, std::size_t cost, base::Duration latency, std::size_t under_way);
-  // Beside a flood at this member: another client has called here.
+  // Reports a request from a low-volume client while another client floods this member. The window then narrows for
+  // `narrow_time`.
   void on_modest_client(base::Instant now);
-  // Beside a flood at this member: entries were applied. Few from other members show a modest client there.
+  // Reports the cost of applied entries while a client floods this member, split into those proposed by this member and
+  // by others. A small share from other members indicates a low-volume client there, which narrows the window.
   void on_applied(base::Instant now, std::size_t own_cost, std::size_t others_cost);
 
  private:
   struct Measurement {
     base::Instant began;
     std::size_t done_cost = 0;
-    bool is_full = true;  // since the last request has ended
+    bool is_full = true;  // True if the window has been full at some point since the last request completed.
   };
   struct Applied {
     base::Instant began;
@@ -48,8 +56,9 @@ class AdmissionWindow {
 
   std::size_t size_ = wide_cost_min;
   std::optional<base::Instant> narrow_until_;
-  std::optional<base::Duration> round_trip_;       // of a request that nothing holds up
-  std::optional<base::Duration> next_round_trip_;  // the shortest since then that was seen with a short queue
+  std::optional<base::Duration> round_trip_;  // The estimated latency of a request that does not have to queue.
+  // The lowest latency seen with a short queue since `round_trip_` was last renewed. It becomes the next estimate.
+  std::optional<base::Duration> next_round_trip_;
   base::Instant round_trip_renewed_at_;
   std::optional<Measurement> measurement_;
   Applied applied_;

@@ -1,10 +1,11 @@
-// AutoCompactor: when the leader compacts the history, and up to which revision, with etcd's rhythm. Owned by MemberFsm.
-// Pure: time and revisions come in, a compaction comes out. Every member notes revisions, so that a new leader knows
-// which one is old enough. Nothing is kept over a restart: as in etcd, the history then stays for one more period.
+// AutoCompactor decides when the leader compacts the key history, and up to which revision, on the same schedule as
+// etcd. MemberFsm owns it, and it does no I/O. Every member samples the current revision periodically, so that a new
+// leader knows which revision is old enough. The samples are lost in a restart, so the history is then kept for one
+// more period, as in etcd.
 //
-// By time: everything older than `period` goes. A look follows each tenth of the period, or of an hour if that is less;
-// a compaction each period, or each hour if that is less.
-// By revisions: all but the newest `revisions` go, every five minutes.
+// In periodic mode, everything older than `period` is compacted. A compaction runs once per period, or once per hour if
+// that is shorter. The revision is sampled ten times as often.
+// In revision mode, all but the newest `revisions` revisions are compacted every five minutes.
 #pragma once
 
 #include <deque>
@@ -15,7 +16,8 @@
 
 namespace whitewater::replica {
 
-// At most one of the two is not zero. Both zero: nothing is compacted.
+// Selects compaction by age (`period`) or by the number of revisions to keep. At most one field may be non-zero. If
+// both are zero, automatic compaction is off.
 struct AutoCompactorOptions {
   base::Duration period{0};
   kv::Revision revisions = 0;
@@ -23,13 +25,15 @@ struct AutoCompactorOptions {
 
 class AutoCompactor {
  public:
-  // `current` is the store's revision.
+  // `current` is the store's current revision.
   AutoCompactor(AutoCompactorOptions options, base::Instant now, kv::Revision current);
 
   [[nodiscard]] bool is_on() const { return interval_ != base::Duration{0}; }
-  // The revision that the leader compacts to now. An on_outcome follows.
+  // Returns the revision up to which the leader should compact now, if a compaction is due. The caller must then report
+  // the result with on_outcome().
   [[nodiscard]] std::optional<kv::Revision> on_time(base::Instant now, bool is_leader, kv::Revision current);
-  // False: it did not happen, and is tried again at the next look. A later compaction by somebody else is fine.
+  // Reports the result of the compaction that on_time() requested. If `is_compacted` is false, it is retried at the
+  // next periodic check. It also counts as success if a client has already compacted further.
   void on_outcome(base::Instant now, bool is_compacted);
 
  private:
@@ -37,13 +41,17 @@ class AutoCompactor {
   void note(kv::Revision current);
 
   AutoCompactorOptions options_;
-  base::Duration interval_;  // between two looks
+  base::Duration interval_;  // The time between two checks for whether a compaction is due.
   base::Instant next_look_;
-  base::Instant last_compaction_;  // or the start
-  bool was_due_ = false;           // the first compaction waits for a whole period
-  kv::Revision compacted_ = 0;     // by this member, as leader
+  // The time of the last successful compaction, or of this object's creation if there was none.
+  base::Instant last_compaction_;
+  // True once a compaction has been requested. The first one waits for a full period, even if that exceeds an hour.
+  bool was_due_ = false;
+  kv::Revision compacted_ = 0;  // The revision up to which this member last compacted as leader.
   std::optional<kv::Revision> asked_;
-  std::deque<kv::Revision> noted_;  // at the last looks; the first is a period old
+  // The store's revision at each of the recent checks, oldest first. Once the list is full, its first element is one
+  // period old.
+  std::deque<kv::Revision> noted_;
 };
 
 }  // namespace whitewater::replica

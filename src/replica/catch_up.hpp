@@ -1,6 +1,7 @@
-// CatchUp: is this member's store about as far as the cluster? Measured in time, lap by lap: a lap begins at the newest
-// index that is known to be committed and ends when that is applied. So a constant stream of writes does not make a
-// member late, and one that gets a snapshot is behind for as long as that takes. Pure.
+// CatchUp measures, as a duration, how far this member's store lags behind the cluster. It measures in laps. A lap
+// starts by noting the newest index that is known to be committed, and ends when that index is applied. So a constant
+// stream of writes does not make a member appear to lag, whereas a member that receives a snapshot lags for as long as
+// that takes. It does no I/O.
 #pragma once
 
 #include <optional>
@@ -12,21 +13,23 @@ namespace whitewater::replica {
 
 class CatchUp {
  public:
-  // From time to time, while a leader is known. `committed`: Node::known_committed(); `applied`: of the store.
-  // `is_of_this_term`: the applied entry is the leader's own. Before that entry, a new leader may itself not know how
-  // much was committed (thesis §6.4).
+  // Updates the lag. Call it periodically while a leader is known. `committed` is Node::known_committed(), and
+  // `applied` is the store's applied index. `is_of_this_term` is true if the last applied entry is from the current
+  // leader's term. Only then can the member count as caught up, because before such an entry even a new leader may not
+  // know how much is committed (thesis §6.4).
   void observe(base::Instant now, base::Index committed, base::Index applied, bool is_of_this_term) {
     if (!lap_) lap_ = {now, committed};
     if (applied < lap_->goal) return;
     has_caught_up_ |= is_of_this_term;
     lap_ = {now, committed};
   }
-  // A read barrier has returned, which proves the same.
+  // Reports that a linearizable read has completed, which proves that the store has caught up with the leader.
   void on_read_confirmed() { has_caught_up_ = true; }
 
-  // Since this process began, the store has once been as far as a leader.
+  // Returns true if the store has caught up with a leader at least once since this process started.
   [[nodiscard]] bool has_caught_up() const { return has_caught_up_; }
-  // The store lacks something that was committed this long ago; zero where no leader was heard yet.
+  // Returns how long the store has been working towards the commit index that was last noted. Returns zero if no leader
+  // has been heard from yet.
   [[nodiscard]] base::Duration lag(base::Instant now) const { return lap_ ? now - lap_->begun : base::Duration{0}; }
 
  private:

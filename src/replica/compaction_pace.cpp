@@ -8,13 +8,15 @@ namespace {
 
 constexpr base::Duration counting_interval = base::milliseconds(200);
 constexpr std::uint64_t busy_writes_per_second = 1000;
-// A record is handled twice: the index forgets it, and the backend erases it. The erase costs most, in the background.
+// These constants set the rate of compaction under load. Each record is first removed from the index, and then erased
+// from the backend. The erase is the more expensive step, mostly through background work.
 constexpr std::uint64_t erases_per_second_min = 2'500;
 constexpr std::uint64_t erases_per_ten_writes = 14;
 constexpr std::uint64_t forgotten_per_erase = 5;
 constexpr base::Duration short_pause = base::milliseconds(1);
 constexpr base::Duration busy_pause = base::milliseconds(5);
-// A step makes up for a late timer, but not for the time between two compactions.
+// The longest elapsed time for which one step catches up on work. It is enough to compensate for a late timer, but the
+// idle time between two compactions does not count.
 constexpr base::Duration credit_max = base::milliseconds(50);
 constexpr std::uint64_t micros_per_second = 1'000'000;
 

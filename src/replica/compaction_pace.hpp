@@ -1,6 +1,7 @@
-// CompactionPace: how fast a member removes the records that a compaction has made obsolete. All members begin at the same
-// moment, so no majority is free for the writes. Under load the removal is therefore spread out: faster than records are
-// written, and not much more. Owned by MemberFsm. Pure.
+// CompactionPace decides how fast a member removes the records that a compaction has made obsolete. All members start
+// the removal at the same moment, so there is no unaffected majority that could serve writes. Under load, the removal
+// is therefore throttled to slightly more than the rate at which records are written. MemberFsm owns this object, and
+// it does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -15,14 +16,16 @@ class CompactionPace {
   static constexpr std::size_t step_records_max = 2000;
   struct Step {
     std::size_t records;
-    base::Duration pause;  // after it
+    base::Duration pause;  // How long to wait after this step before the next one.
   };
 
   explicit CompactionPace(base::Instant now) : counted_at_(now), stepped_at_(now) {}
 
-  // `written_records` counts up, and begins anew with another store.
+  // Updates the measured write rate. `written_records` is a running total, which restarts when the store is replaced.
   void on_time(base::Instant now, std::uint64_t written_records);
-  // `is_urgent`: a client waits for the end, or space is short. `is_erasing`: the backend's part has begun.
+  // Returns how many records to remove now, and how long to wait afterwards. `is_urgent` means that a client waits for
+  // the compaction to finish, or that space is short. `is_erasing` means that the records have left the index and are
+  // now being erased from the backend.
   [[nodiscard]] Step next_step(base::Instant now, bool is_urgent, bool is_erasing);
 
  private:

@@ -7,19 +7,24 @@ namespace {
 
 using Draft = kv::ImageStatus::Draft;
 
-// A start reads so many units in less than 50 ms, so a small store has no image.
+// No index image is written while a restart would have to scan fewer units (roughly, records) than this. Such a scan
+// takes less than 50 ms, so a small store has no image.
 constexpr std::uint64_t backlog_min = 16'384;
-// Reading a record costs a start some thirty times as much as taking it from the image.
+// A new index image is due when the records that a restart would have to scan reach the index size divided by these
+// values. Scanning a record at startup costs about 30 times as much as loading it from the image.
 constexpr std::uint64_t busy_backlog_divisor = 16;
 constexpr std::uint64_t quiet_backlog_divisor = 64;
 
 constexpr base::Duration period = base::milliseconds(200);
-constexpr std::uint64_t quiet_units_max = 100;  // written in a period
+// The store counts as quiet if it writes at most this many units (roughly, records) per `period`.
+constexpr std::uint64_t quiet_units_max = 100;
 constexpr base::Duration begin_interval = base::seconds(10);
-// A busy store flushes by itself, and its tables fit together better then.
+// How long a finished index image waits for the store to flush on its own before a flush is forced. A busy store
+// flushes regularly, and its own flushes produce better-sized tables.
 constexpr base::Duration flush_patience = base::seconds(5);
 
-constexpr std::size_t busy_slice_units = 1024;  // about 0.1 ms
+// The work done on the index image in one step while clients are writing. It takes about 0.1 ms.
+constexpr std::size_t busy_slice_units = 1024;
 constexpr std::size_t quiet_slice_units = 4096;
 constexpr base::Duration slice_pause = base::milliseconds(5);
 constexpr base::Duration file_pause = base::microseconds(250);
@@ -27,7 +32,9 @@ constexpr base::Duration file_pause = base::microseconds(250);
 }  // namespace
 
 void ImagePace::note_writes(base::Instant now, std::uint64_t written) {
-  const bool are_few = written - written_ <= quiet_units_max;  // a new store counts from zero, and is busy for a period
+  // A replaced store restarts its counter at zero. The subtraction then wraps around, so the store counts as busy for
+  // one period.
+  const bool are_few = written - written_ <= quiet_units_max;
   if (are_few && now - period_began_ < period) return;
   is_quiet_ = are_few;
   period_began_ = now;
@@ -42,7 +49,8 @@ bool ImagePace::is_due(std::uint64_t backlog, const kv::ImageStatus& status) con
 ImagePace::Step ImagePace::next_step(base::Instant now, const kv::ImageStatus& status) {
   note_writes(now, status.written);
   Step step{.units = is_quiet_ ? quiet_slice_units : busy_slice_units};
-  // The first quiet moment after a load need not wait for its turn, nor for a slow draft that is out of date already.
+  // When the store first becomes quiet after a busy time, a new image may start without waiting for `next_begin_`. It
+  // may also replace a slowly written draft that is already out of date.
   const bool has_become_quiet = is_quiet_ && !has_begun_in_quiet_;
   if (status.draft == Draft::none) {
     step.begins =

@@ -1,5 +1,6 @@
-// ImagePace: when a member writes a new image of its index, and how fast. While clients write, an image takes about a
-// fiftieth of the replica's thread. In a quiet moment it is written at once. Owned by MemberFsm. Pure.
+// ImagePace decides when and how fast a member writes a new image of its key index, which is an on-disk copy that
+// speeds up a restart. While clients are writing, the image uses about 2 % of the replica's thread. When the store is
+// quiet, the image is written at full speed. MemberFsm owns this object, and it does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -14,16 +15,16 @@ class ImagePace {
  public:
   struct Step {
     bool begins = false;
-    bool flushes = false;  // the store
+    bool flushes = false;  // True if the store should be flushed in this step.
     std::size_t units = 0;
   };
 
   explicit ImagePace(base::Instant now) : period_began_(now), next_begin_(now) {}
 
   [[nodiscard]] Step next_step(base::Instant now, const kv::ImageStatus& status);
-  // The store has accepted Step::begins.
+  // Reports that the store has started a new index image, as Step::begins requested.
   void on_begun(base::Instant now);
-  // Until the next step, by what the last one has left.
+  // Returns how long to wait before the next step. `status` is the state of the index image after the last step.
   [[nodiscard]] base::Duration pause(const kv::ImageStatus& status) const;
 
  private:
@@ -31,12 +32,14 @@ class ImagePace {
   [[nodiscard]] bool is_due(std::uint64_t backlog, const kv::ImageStatus& status) const;
 
   base::Instant period_began_;
-  std::uint64_t written_ = 0;  // when it began
+  std::uint64_t written_ = 0;  // The store's write counter at the start of the current measuring period.
   bool is_quiet_ = false;
   bool has_begun_in_quiet_ = false;
-  base::Instant next_begin_;  // unless it has become quiet
+  // The earliest time to start the next index image. The limit is ignored when the store has just become quiet.
+  base::Instant next_begin_;
   base::Instant next_flush_;
-  bool has_flushed_ = false;  // for this draft
+  // True if a flush of the store was already requested for the index image that is being written.
+  bool has_flushed_ = false;
 };
 
 }  // namespace whitewater::replica

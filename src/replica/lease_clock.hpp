@@ -1,9 +1,10 @@
-// LeaseClock: the time that counts against leases. It runs only while a holder could renew, as far as this member can
-// tell, and it notes when an outage has ended. Owned by the Lessor. Pure. It knows no lease.
+// LeaseClock measures the time that counts towards the expiry of leases. It runs only while a client could renew a
+// lease, as far as this member can tell. It also records when the last outage ended. The Lessor owns it. It does no I/O
+// and knows nothing about individual leases.
 //
-// It stands still without a leader, while the log is full, while entries wait and none is applied, and over a gap in the
-// member's clock. An outage is such an interruption, of more than half an election time-out, that ends in an election. A
-// leadership transfer is shorter than that, and so is an election that succeeds at the first attempt.
+// The clock stops while there is no leader, while the log is full, while entries are waiting but none is applied, and
+// across a jump of the member's clock. An outage is such a stop that lasts more than half an election timeout and ends
+// in an election. A leadership transfer is shorter than that, and so is an election that succeeds at the first attempt.
 #pragma once
 
 #include <optional>
@@ -15,42 +16,44 @@ namespace whitewater::replica {
 
 struct RaftState {
   core::Term term{};
-  // A leader is known, and an entry of its term is applied here. The leader itself also hears a majority.
+  // True if a leader is known and this member has applied an entry of that leader's term. If this member is the leader,
+  // it must also be in contact with a majority.
   bool has_leader = false;
   bool is_leader = false;
   core::Index applied{};
-  bool has_unapplied = false;  // the log holds later entries, committed or not
+  bool has_unapplied = false;  // True if the log holds entries after `applied`, whether or not they are committed.
 };
 
 [[nodiscard]] RaftState raft_state_of(const core::Node& node, core::Index applied);
 
 class LeaseClock {
  public:
-  using Time = base::Duration;  // counted since the clock was made
+  using Time = base::Duration;  // A reading of this clock, which is the time for which it has run since its creation.
 
   LeaseClock(base::Duration election_timeout, base::Instant now)
       : election_timeout_(election_timeout), last_running_(now), last_progress_(now) {}
 
   void on_time(base::Instant now, const RaftState& raft);
-  // The clock stands still while the cluster refuses renewals, as it does when the log is full.
+  // Sets whether the cluster refuses lease renewals, as it does when the log is full. The clock stops while it does.
   void set_refuses_renewals(bool refuses) { refuses_renewals_ = refuses; }
 
   [[nodiscard]] Time now() const { return time_; }
   [[nodiscard]] bool is_running() const { return is_running_; }
-  // When the newest leader began to serve.
+  // Returns this clock's reading at the moment when the current leader began to serve.
   [[nodiscard]] Time term_start() const { return term_start_; }
-  // Zero before the first outage.
+  // Returns this clock's reading at the end of the last outage, or zero if there has been no outage.
   [[nodiscard]] Time outage_end() const { return outage_end_; }
-  // How long the clock may run on into an outage. A leader without a majority steps down within two election time-outs,
-  // and a follower that still heard it waits for less than two more.
+  // Returns the longest time for which the clock may keep running after an outage has begun. A leader without a
+  // majority steps down within two election timeouts. A follower that still heard from that leader notices within two
+  // more.
   [[nodiscard]] base::Duration detection_time() const { return 4 * election_timeout_; }
 
  private:
   base::Duration election_timeout_;
   base::Instant last_running_;
-  base::Instant last_progress_;  // an entry was applied, or none waited
+  base::Instant last_progress_;  // The last time at which an entry was applied, or no entry was waiting to be applied.
   core::Index applied_;
-  core::Term term_;  // in which the clock last ran
+  core::Term term_;  // The Raft term in which the clock last ran.
   bool refuses_renewals_ = false;
   bool is_running_ = false;
   Time time_{0};

@@ -8,18 +8,21 @@
 namespace whitewater::replica {
 namespace {
 
-// Leases looked at in one call, and so the most that one mark or checkpoint writes to the store.
+// The limit on the number of leases that one call processes. It therefore also bounds how many leases one mark or
+// checkpoint command writes to the store.
 constexpr std::size_t looks_max = 2'000;
-// A holder that has not renewed in this many TTLs of a working cluster is gone: further outages give it nothing.
+// A lease counts as abandoned if it has not been renewed for this many TTLs while the cluster was working. Further
+// outages do not extend it.
 constexpr int abandoned_after_ttls = 2;
-// Revokes saved up while none were due.
+// The limit on how much of the revoke rate limit can accumulate while no lease expires.
 constexpr base::Duration revoke_credit_max = base::milliseconds(100);
 constexpr base::Duration kept_look_interval = base::milliseconds(500);
 
 base::Duration duration_of(std::int64_t seconds) { return base::seconds(std::min(seconds, kv::counted_seconds_max)); }
 
-// How much faster this member's clock may be than the holder's. Each is taken to keep within 500 ppm, the limit of the kernel's
-// frequency correction, apart from up to a second of faster slewing. A short lease gets at most a tenth.
+// Returns the margin that is added to a TTL because this member's clock may run faster than the lease holder's. Each
+// clock is assumed to stay within 500 ppm, the limit of the kernel's frequency correction, plus up to one second of
+// faster slewing. The margin is capped at a tenth of the TTL.
 base::Duration margin_for(base::Duration ttl) { return std::min(ttl / 10, base::seconds(1) + ttl / 1000); }
 
 }  // namespace
@@ -56,7 +59,8 @@ void Lessor::schedule(kv::LeaseId id, Count& count, Time next) {
     count.place = queue_.emplace_hint(queue_.end(), next, id);
     return;
   }
-  // Most renewals move their lease to the end, which takes no search and no allocation.
+  // Reuse the set's node, with the end as the position hint. Most renewals move their lease to the end of the queue,
+  // which then needs no search and no allocation.
   auto node = queue_.extract(*count.place);
   node.value().first = next;
   count.place = queue_.insert(queue_.end(), std::move(node));
@@ -72,8 +76,9 @@ void Lessor::forget(kv::LeaseId id) {
 void Lessor::set_count(kv::LeaseId id, const Count& fresh) {
   Count& count = counts_[id];
   count = {fresh.countdown, fresh.renewed_at, fresh.ttl_seconds, fresh.is_inherited, count.place, count.queued_for};
-  // A look that comes too early only finds the later time. So a lease keeps its place in the queue while that is in the
-  // second half of its time, where the next renewal of a living client comes first.
+  // Avoid moving the lease in the queue at every renewal. Checking a lease too early is harmless, because the check
+  // only reschedules it. So the lease keeps its position if that lies in the second half of its remaining time, since a
+  // live client renews again before then.
   const Time mark_time = mark_time_of(count);
   const Time half_time = clock_.now() + (mark_time - clock_.now()) / 2;
   if (!count.place || count.queued_for < half_time || count.queued_for > mark_time) schedule(id, count, mark_time);
@@ -117,7 +122,7 @@ void Lessor::on_time(base::Instant now, const RaftState& raft) {
 }
 
 void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseChange> changes) {
-  // In a loop of their own, the waits for the memory overlap.
+  // Prefetch the state of all changed leases in a separate loop, so that the cache misses overlap.
   for (const kv::LeaseChange& change : changes) {
     if (const auto found = counts_.find(change.id); found != counts_.end())
       __builtin_prefetch(&found->second.queued_for);
@@ -136,11 +141,13 @@ void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseC
     }
     Count& count = counts_.at(change.id);
     if (change.kind == kv::LeaseChange::Kind::marked) schedule(change.id, count, clock_.now());
-    // A leader that has counted for longer than this member knows better.
+    // Adopt the leader's checkpoint if it leaves less time than this member's countdown. That leader has then tracked
+    // the lease for longer than this member.
     const Countdown checkpoint{clock_.now(), lease.remaining_seconds};
     if (change.kind == kv::LeaseChange::Kind::checkpointed && checkpoint.deadline() < count.countdown.deadline()) {
       count.countdown = checkpoint;
-      // If it is from before an outage, the leader replaces it at once.
+      // Check the lease immediately. If the checkpoint was computed before an outage, the leader then replaces it with
+      // a new one.
       schedule(change.id, count, clock_.now());
     }
   }
@@ -164,7 +171,8 @@ std::vector<kv::Command> Lessor::take_commands(const kv::LeaseTable& leases) {
     const kv::Lease& lease = entry->lease;
     const Time end = end_of(count);
     if (lease.mark == 0) {
-      // Nothing may be said of a lease before it is certain that no renewal is on its way: see kv::MarkLeases.
+      // A lease must be marked before it is revoked or checkpointed. A renewal in flight clears the mark, which makes
+      // the later command ineffective; see kv::MarkLeases.
       const Time mark_time = mark_time_of(count);
       const bool is_due = now >= mark_time;
       if (is_due) marks.ids.push_back(id);
@@ -194,7 +202,7 @@ std::int64_t Lessor::remaining_seconds(const kv::LeaseTable& leases, kv::LeaseId
   const kv::LeaseTable::Entry* entry = leases.find(id);
   if (entry == nullptr) return 0;
   const Countdown countdown = countdown_of(entry->lease);
-  // Whole seconds that are certainly left, as in etcd.
+  // Round the elapsed time up, so that the result counts only the whole seconds that are certainly left, as in etcd.
   const std::int64_t passed = std::chrono::ceil<std::chrono::seconds>(clock_.now() - countdown.since).count();
   return std::max<std::int64_t>(countdown.seconds - passed, 0);
 }

@@ -17,13 +17,15 @@ core::LogStart take_log_start(log::RecoveredLog& recovered) {
 bool is_log_behind_snapshot(const log::RecoveredLog& recovered, core::Index applied,
                             const std::optional<core::TermRun>& installed) {
   if (!installed || applied != installed->first) return false;
-  // A repair has begun this log behind the store, which is then of no use.
+  // If the log starts after a gap from the store's applied index, a repair has reset the log. In that case the store is
+  // outdated, and not the log.
   if (recovered.first_index > applied.next()) return false;
   return recovered.last_index < installed->first || recovered.terms.term_at(installed->first) != installed->term;
 }
 
 log::LogAppend begin_behind_snapshot(log::RecoveredLog& recovered, core::TermRun end, std::uint64_t token) {
-  // The term may not have become durable either; no vote was given in it then.
+  // The crash may also have lost the update to the snapshot's term. This member cannot have voted in that term then, so
+  // the vote is empty.
   if (recovered.hard_state.term < end.term) recovered.hard_state = {end.term, core::NodeId{}};
   recovered.first_index = end.first.next();
   recovered.last_index = end.first;

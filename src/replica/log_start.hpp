@@ -1,6 +1,6 @@
-// What a restart makes of the log that recovery has found: the core's start, and the case that a crash came between an
-// installed snapshot and the log's new beginning behind it. Pure values; used by the server's start and the
-// simulator's.
+// Converts the log that recovery has found into the Raft core's initial state. It also handles a crash that happened
+// after a snapshot was installed, but before the log was reset to continue after that snapshot. The server and the
+// simulator both use these functions at startup. They do no I/O.
 #pragma once
 
 #include "core/log_view.hpp"
@@ -9,16 +9,17 @@
 
 namespace whitewater::replica {
 
-// Takes the entries out of `recovered`.
+// Builds the Raft core's initial log state. The entries are moved out of `recovered`.
 [[nodiscard]] core::LogStart take_log_start(log::RecoveredLog& recovered);
 
-// True when the store came from a snapshot that ended at `installed` and the log does not hold that entry: the entries
-// that it holds are of no use then. `applied` is the store's; if it is beyond the snapshot, the log has begun anew
-// already.
+// Returns true if the store was installed from a snapshot that ends at `installed`, and the log does not contain that
+// entry. The log's entries are then useless, and the log must be reset. `applied` is the store's applied index. If it
+// is past the snapshot, the log has already been reset.
 [[nodiscard]] bool is_log_behind_snapshot(const log::RecoveredLog& recovered, core::Index applied,
                                           const std::optional<core::TermRun>& installed);
 
-// The log's new beginning behind the snapshot, to be written with `token`; `recovered` becomes what it will hold.
+// Returns the log write, identified by `token`, that resets the log to continue after the snapshot that ends at `end`.
+// It also updates `recovered` to the state after that write.
 [[nodiscard]] log::LogAppend begin_behind_snapshot(log::RecoveredLog& recovered, core::TermRun end,
                                                    std::uint64_t token);
 

@@ -7,11 +7,13 @@
 namespace whitewater::replica {
 namespace {
 
-// The store is flushed, so that the log can be released, when more segments than these are in use.
+// When more than this many log segments are in use, the store is flushed so that the log can release entries.
 constexpr std::uint32_t flush_above_segments = 3;
-// A flush writes what is in memory, a few write buffers at most; on a disk without that much room it ends the process.
+// The free disk space that is required to start a flush of the store. A flush writes at most a few write buffers, and
+// the process exits if they do not fit.
 constexpr std::uint64_t flush_bytes_min = 16UL << 20;
-// A log that is full for longer does not just wait for a flush of the store.
+// A full log is expected to get space back from a flush of the store within this time. Writes wait for that long, and
+// are refused afterwards.
 constexpr base::Duration log_freeing_time_max = base::seconds(3);
 
 void count(const kv::LeaseChange& change, bool is_leader, MemberCounters& counters) {
@@ -24,10 +26,12 @@ void count(const kv::LeaseChange& change, bool is_leader, MemberCounters& counte
 
 }  // namespace
 
-// With half of the log's budget in use, entries are kept only for followers that answer; with three quarters, for none.
-// The overflow counts towards those three quarters, but not towards the half.
-// A log of few segments may be full earlier, because its reserve can be more than a quarter: that is critical too. A
-// log that is full and may still grow only has to wait.
+// Returns how urgently the log must release entries. Once half of its budget is in use, entries are kept only for
+// responsive followers. At three quarters, they are kept for no follower. `segments_overflow` is added to the budget
+// for the second threshold, but not for the first.
+//
+// A log with few segments can be full below three quarters, because its reserve may exceed a quarter. That is critical
+// too, unless the log can still grow and only has to wait for a new segment.
 LogPressure pressure_of(const LogStatus& log) {
   const std::uint32_t used = log.segments - log.segments_free;
   const bool is_full_for_good = log.is_full && log.segments >= log.segments_max;
@@ -61,7 +65,8 @@ MemberFsm::MemberFsm(MemberOptions options, core::NodeStart start, std::unique_p
   count_leases();
 }
 
-// Takes note of what was applied since the last call.
+// Passes the lease changes that the store has applied since the last call to the lessor, and updates the lease
+// counters.
 void MemberFsm::count_leases() {
   if (replica_.node().is_store_damaged()) {
     counted_store_ = nullptr;
@@ -71,7 +76,8 @@ void MemberFsm::count_leases() {
   lessor_.on_time(replica_.now(), raft_state_of(replica_.node(), store.applied_index()));
   const std::vector<kv::LeaseChange> changes = store.take_lease_changes();
   for (const kv::LeaseChange& change : changes) count(change, replica_.is_leader(), counters_);
-  // The holders have renewed their leases at the source, or could not reach a fenced cluster. So each gets its whole TTL.
+  // When the cluster stops being a standby or being fenced, every lease restarts with its full TTL. Until then, clients
+  // renewed their leases at the source cluster, or could not reach the fenced one.
   const bool has_thawed = std::exchange(is_frozen_, store.standby().is_frozen()) && !is_frozen_;
   if (std::exchange(counted_store_, &store) == &store && !has_thawed) {
     lessor_.on_changes(store.leases(), changes);
@@ -102,7 +108,8 @@ void MemberFsm::propose_compaction(base::Instant now) {
   }
 }
 
-// A client may have compacted further meanwhile, which is as good.
+// Reports the result of an automatic compaction. The error `compacted` counts as success, because it means that a
+// client has already compacted at least as far.
 void MemberFsm::on_compaction_done(const ProposalDone& done) {
   compaction_ticket_.reset();
   const auto* refused = done.outcome ? std::get_if<kv::ErrorCode>(&*done.outcome) : nullptr;
@@ -128,7 +135,7 @@ void MemberFsm::on_peer_gone(base::Instant now, core::NodeId peer) {
 void MemberFsm::on_tick(base::Instant now, const LogStatus& log, ProcessStatus process) {
   watch_disk(log.oldest_write_age);
   replica_.on_tick(now);
-  // First, or the pause between two ticks would count as lag.
+  // Update the lag before watch_sickness() reads it. Otherwise the time between two ticks would count as lag.
   note_catch_up(now);
   watch_sickness(log.oldest_write_age, process);
   watch_forks();
@@ -147,7 +154,8 @@ void MemberFsm::note_catch_up(base::Instant now) {
   const core::Node& node = replica_.node();
   if (node.leader().is_zero() || replica_.is_store_damaged()) return;
   const core::Index applied = replica_.store().applied_index();
-  // An earlier run may have applied promised entries, which the leader does not call committed yet.
+  // The member counts as caught up only once it has applied everything that its log held at startup. Before the
+  // restart, it may have committed and applied entries that the leader does not know to be committed yet.
   const bool is_as_far_as_before = applied >= std::min(log_end_at_start_, node.log().last_index());
   catch_up_.observe(now, node.known_committed(), applied,
                     is_as_far_as_before && node.log().matches(applied, node.term()));
@@ -185,7 +193,8 @@ void MemberFsm::watch_sickness(base::Duration write_age, ProcessStatus process) 
   const core::Node& node = replica_.node();
   const base::Symptom before = sickness_.symptom();
   if (process.takes_pulses) {
-    // Without a leader nothing is applied, so the lag says nothing of this member.
+    // Report no lag while there is no leader. Nothing is applied then, so the lag would not indicate a problem of this
+    // member.
     const base::Duration lag = node.leader().is_zero() ? base::Duration(0) : catch_up_.lag(replica_.now());
     sickness_.on_tick(
         replica_.now(), node.configuration(),
@@ -252,7 +261,8 @@ void MemberFsm::watch_quota() {
 
 void MemberFsm::watch_index() {
   const std::uint64_t bytes = replica_.store().index_bytes();
-  // The warning ends lower than it begins, so that a size near the threshold does not fill the log.
+  // The warning starts at 80 % of the limit and clears at 70 %, so that a size near the threshold does not flood the
+  // log.
   const std::uint64_t warning_bytes = index_bytes_max_ / 10 * (told_index_use_ == IndexUse::roomy ? 8 : 7);
   const IndexUse use = is_index_full() ? IndexUse::full : bytes >= warning_bytes ? IndexUse::filling : IndexUse::roomy;
   if (use == std::exchange(told_index_use_, use)) return;
@@ -299,14 +309,16 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
   const LogPressure pressure = pressure_of(log);
   const bool is_behind = replica_.store().durable_applied_index() < replica_.store().applied_index();
   const bool is_log_long = log.segments - log.segments_free > flush_above_segments || pressure != LogPressure::low;
-  // The store on disk decides whether an earlier version may start, so it must soon say whether the cluster is closed.
+  // Flush soon after the command that closes the cluster to unauthenticated peers is applied. The store on disk must
+  // record it, because that decides whether an earlier version may start on this data.
   const bool lacks_closure = replica_.store().durable_applied_index() < replica_.store().closure_index();
   const bool wants_flush = is_log_long || lacks_closure || log.damaged_upto > released_;
   if (is_behind && wants_flush && volume.free_bytes >= flush_bytes_min) {
     replica_.use_store([&] { (void)replica_.store().flush_async(); });
   }
   core::Index upto = replica_.releasable(pressure);
-  // The store makes up for a damaged segment. A member that lacks its entries gets a snapshot.
+  // Release a damaged log segment as soon as the store has durably applied its entries. A member that still needs those
+  // entries gets a snapshot instead.
   if (!replica_.node().is_store_damaged()) {
     upto = std::max(upto, std::min(log.damaged_upto, replica_.store().durable_applied_index()));
   }
@@ -316,7 +328,8 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
   return upto;
 }
 
-// A leader whose followers have no room treats its clients as if its own log were full.
+// Passes the log's free space to the replica and the lessor. If too many followers have full logs, the leader treats
+// writes as if its own log were full.
 void MemberFsm::watch_log_room(bool is_log_full, core::LogRoom room) {
   if (is_log_full) room.bytes = 0;
   replica_.set_log_room(room);

@@ -1,7 +1,7 @@
-// MemberFsm: a Replica and the rules of the member around it: what follows from the log's space, a disk that does not
-// answer, a volume that is full, leases that run out and its own sickness, and what an operator is told. Pure: the server's
-// loop (runtime/replica_loop.hpp) and the simulator hand it the same facts and carry out the same effects. Requests and
-// completions go to replica().
+// MemberFsm wraps a Replica with the policies of a member. It reacts to low log space, a stalled disk, a full volume,
+// expiring leases and the member's own sickness, and it produces log lines for the operator. It does no I/O: the
+// server's loop (runtime/replica_loop.hpp) and the simulator give it the same inputs and carry out the same effects.
+// Client requests and I/O completions go directly to replica().
 #pragma once
 
 #include <memory>
@@ -22,60 +22,73 @@
 
 namespace whitewater::replica {
 
-// What the log says of itself.
+// The space usage and write status of the on-disk Raft log.
 struct LogStatus {
-  std::uint32_t segments = 0;  // there are; more may be added up to the budget
+  // The number of segment files that exist. More may be added, up to the log's size budget.
+  std::uint32_t segments = 0;
   std::uint32_t segments_free = 0;
-  std::uint32_t segments_max = 0;  // the budget, or what there is while the disk refuses more
+  // The current limit on the number of segments. It is the size budget, or the existing number while the disk has no
+  // space for more.
+  std::uint32_t segments_max = 0;
   bool is_full = false;
-  base::Duration oldest_write_age{0};  // of a write in flight
-  core::Index damaged_upto{};          // a release up to here frees every damaged segment; zero: there is none
-  // The configured budget, which `segments_max` exceeds once the log has grown beyond it.
+  base::Duration oldest_write_age{0};  // The age of the oldest log write that is still in flight.
+  // Releasing the log up to this index frees all damaged segments. It is zero if no segment is damaged.
+  core::Index damaged_upto{};
+  // The configured limit on the number of segments. `segments_max` exceeds it once the log has grown beyond it.
   std::uint32_t segments_budget = UINT32_MAX;
-  std::uint32_t segments_overflow = 0;  // that the log may have beyond its budget now, for a member that catches up
+  // The number of segments that the log may currently have beyond its budget, to keep entries for a member that is
+  // catching up.
+  std::uint32_t segments_overflow = 0;
 };
 [[nodiscard]] LogPressure pressure_of(const LogStatus& log);
 
-// The volume that the store is on.
+// The space on the file system that holds the store.
 struct VolumeStatus {
   std::uint64_t free_bytes = 0;
-  std::uint64_t reserve_bytes = 0;  // of these, for what an almost full member still has to write
+  // The part of `free_bytes` that is reserved for the writes that a member must still make when the volume is almost
+  // full.
+  std::uint64_t reserve_bytes = 0;
   std::uint64_t total_bytes = 0;
 };
 
-// What the SicknessFsm needs to know of the process.
+// The facts about this process that the SicknessFsm needs.
 struct ProcessStatus {
-  bool takes_pulses = false;  // no member is known to run a version without them
-  bool is_busy = false;       // these two as in OwnState
+  // True unless some member is known to run a version that does not support health reports (core::Pulse).
+  bool takes_pulses = false;
+  bool is_busy = false;  // True if the replica's thread is working for much of the time.
   bool is_in_preferred_zone = false;
 };
 
 struct MemberOptions {
   ReplicaOptions replica;
-  base::Duration disk_stall_limit{0};  // a leader whose log does not answer for longer hands over
+  // A log write that takes longer than this counts as a disk stall, and makes a leader transfer the leadership.
+  base::Duration disk_stall_limit{0};
   base::Duration lease_checkpoint_interval = base::seconds(300);
-  std::uint64_t quota_bytes = 0;  // of the store; 0: what its volume holds
+  std::uint64_t quota_bytes = 0;  // The limit on the store's size. If it is 0, the store may fill its volume.
   AutoCompactorOptions auto_compaction = {};
-  std::uint64_t index_bytes_max = UINT64_MAX;  // the index's share of the memory
-  // Sickness is measured in heartbeat intervals and election time-outs, but in none shorter than these.
+  std::uint64_t index_bytes_max = UINT64_MAX;  // The limit on the memory that the key index may use.
+  // Lower bounds for the heartbeat interval and the election timeout that are used as time units to detect a sick
+  // member.
   base::Duration sickness_heartbeat_min{0};
   base::Duration sickness_timeout_min{0};
 };
 
 struct MemberEffects : Effects {
-  std::optional<core::Configuration> configuration_in_force;  // where it has changed
-  std::vector<base::LogLine> notices;                         // for the operator
+  // The new configuration. It is set only if the configuration has changed since the last effects.
+  std::optional<core::Configuration> configuration_in_force;
+  std::vector<base::LogLine> notices;  // Log lines for the operator.
 };
 
 struct MemberCounters {
   std::uint64_t leader_changes = 0;
   std::uint64_t reads_failed = 0;
   std::uint64_t entries_logged = 0;
-  std::uint64_t disk_stalls = 0;      // times that a write of the log took longer than the limit
-  std::uint64_t sick_hand_overs = 0;  // that this member has begun
+  std::uint64_t disk_stalls = 0;  // The number of times that a log write took longer than `disk_stall_limit`.
+  // The number of leadership transfers that this member has started because it was sick.
+  std::uint64_t sick_hand_overs = 0;
   std::uint64_t leases_granted = 0;
   std::uint64_t leases_revoked = 0;
-  // As in etcd only the leader counts these two, so that their sum over the members is the cluster's.
+  // As in etcd, only the leader counts renewals and expiries, so their sum over all members is the cluster's total.
   std::uint64_t leases_renewed = 0;
   std::uint64_t leases_expired = 0;
 };
@@ -89,22 +102,26 @@ class MemberFsm {
 
   void on_tick(base::Instant now, const LogStatus& log, ProcessStatus process = {});
   void on_message(base::Instant now, core::Message message);
-  // See Node::on_peer_gone.
+  // Reports evidence that the process of `peer` has exited. If it was the leader, an election starts early; see
+  // Node::on_peer_gone().
   void on_peer_gone(base::Instant now, core::NodeId peer);
-  // Work that no request waits for; call it from time to time. Flushes the store if that lets the log release entries.
-  // Returns the newest entry that the log need not keep any more, if that has changed since the last call.
+  // Does background maintenance, and should be called periodically. It flushes the store if that allows the log to
+  // release entries. Returns the index up to which the log may now discard entries, if that has advanced since the last
+  // call.
   [[nodiscard]] std::optional<core::Index> keep_house(const LogStatus& log, const VolumeStatus& volume);
-  // Removes some records that were compacted. While more are left, returns the pause before the next call.
-  // `is_awaited`: a client waits for the end.
+  // Removes one batch of compacted records. If more are left, it returns how long to wait before the next call.
+  // `is_awaited` is true if a client waits for the compaction to finish.
   [[nodiscard]] std::optional<base::Duration> compact_some(base::Instant now, bool is_awaited);
-  // Does a little for the image of the index. Returns the pause before the next call.
+  // Does one step of writing the on-disk image of the key index. Returns how long to wait before the next call.
   [[nodiscard]] base::Duration keep_image(base::Instant now);
 
-  // What follows from all inputs since the last call, in the order of its fields. Call it again while has_more().
+  // Returns the effects of all inputs since the last call. The caller carries them out in the order of the struct's
+  // fields, and calls again while has_more() is true.
   [[nodiscard]] MemberEffects take_effects(bool is_log_full, core::LogRoom room = {});
   [[nodiscard]] bool has_more() const { return replica_.has_more(); }
 
-  // While the whole cluster refuses its clients they cannot renew their leases, so no lease expires.
+  // Sets whether the whole cluster refuses client requests. Clients cannot renew their leases during that time, so no
+  // lease expires.
   void set_refuses_clients(bool refuses) { refuses_clients_ = refuses; }
   void set_may_end(MayEnd may_end) { lessor_.set_may_end(std::move(may_end)); }
 
@@ -112,20 +129,21 @@ class MemberFsm {
   [[nodiscard]] const SicknessFsm& sickness() const { return sickness_; }
   [[nodiscard]] const Lessor& lessor() const { return lessor_; }
   [[nodiscard]] bool compacts_automatically() const { return auto_compactor_.is_on(); }
-  // Since the last compaction by anybody, or since this member began.
+  // Returns the time since the last compaction, whether automatic or manual. If there was none, it returns the time
+  // since this member started.
   [[nodiscard]] base::Duration uncompacted_time() const { return replica_.now() - compacted_at_; }
   [[nodiscard]] const MemberCounters& counters() const { return counters_; }
-  // Hardly any space is left on the volume.
+  // Returns true if the free space on the store's volume has fallen below the reserve.
   [[nodiscard]] bool is_volume_full() const { return is_volume_full_; }
-  // The store has grown to its quota. All members say so at the same time, also after a restart: see
-  // docs/decisions/0013.
+  // Returns true if the store has reached its size quota. All members reach the same result at the same point in the
+  // log, even after a restart; see docs/decisions/0013.
   [[nodiscard]] bool is_quota_used_up() const {
     return quota_bytes_ != 0 && replica_.store().record_bytes() >= quota_bytes_;
   }
   void set_index_bytes_max(std::uint64_t bytes) { index_bytes_max_ = bytes; }
-  // The index of the keys has grown to its share of the memory.
+  // Returns true if the key index has reached its memory limit.
   [[nodiscard]] bool is_index_full() const { return replica_.store().index_bytes() >= index_bytes_max_; }
-  // What the store may take: its quota, or else its volume.
+  // Returns the size that the store may reach: its quota, or the size of its volume if it has no quota.
   [[nodiscard]] std::uint64_t quota_bytes() const { return quota_bytes_ != 0 ? quota_bytes_ : volume_bytes_; }
 
  private:
@@ -154,15 +172,20 @@ class MemberFsm {
   SicknessFsm sickness_;
   ReplicationWatch replication_;
   Lessor lessor_;
-  const kv::Store* counted_store_ = nullptr;  // a snapshot brings another
+  // The store whose leases `lessor_` tracks. It is used to detect that a snapshot has replaced the store.
+  const kv::Store* counted_store_ = nullptr;
   std::set<core::NodeId> told_forks_;
   bool refuses_clients_ = false;
-  bool is_frozen_ = false;           // kv::StandbyState::is_frozen
-  std::set<Ticket> lessor_tickets_;  // of the lessor's own proposals, which no client waits for
+  // The last seen value of kv::StandbyState::is_frozen(). It is true while the cluster is a standby or is fenced, and
+  // so must not expire leases or compact.
+  bool is_frozen_ = false;
+  // The tickets of the lessor's pending proposals. No client waits for their results.
+  std::set<Ticket> lessor_tickets_;
   AutoCompactor auto_compactor_;
   CompactionPace compaction_pace_;
   ImagePace image_pace_;
-  std::optional<Ticket> compaction_ticket_;  // of its proposal
+  // The ticket of the automatic compaction that is in flight, if there is one.
+  std::optional<Ticket> compaction_ticket_;
   kv::Revision seen_compaction_;
   base::Instant compacted_at_;
   base::Instant log_had_room_at_;
@@ -174,7 +197,7 @@ class MemberFsm {
   bool are_full_followers_told_ = false;
   std::uint64_t volume_bytes_ = 0;
   std::uint64_t quota_bytes_;
-  bool is_quota_told_ = false;  // that it is used up
+  bool is_quota_told_ = false;  // True if the last log line about the quota said that it is used up.
   std::uint64_t index_bytes_max_;
   enum class IndexUse : std::uint8_t { roomy, filling, full } told_index_use_ = IndexUse::roomy;
   core::Index released_;

@@ -1,5 +1,6 @@
-// The start of a member whose log has opened: what it tells and asks the others before it takes part, and what its core
-// begins with (docs/decisions/0011). Pure; the server and the simulator run the same start.
+// Helpers for the startup of a member, after its log is opened (docs/decisions/0011). They build the Raft core's
+// initial state, and the state that the member exchanges with its peers before it takes part in Raft. They do no I/O,
+// so the server and the simulator share them.
 #pragma once
 
 #include <optional>
@@ -10,33 +11,39 @@
 
 namespace whitewater::replica {
 
-// What a start has found beside the log.
+// The state that a starting member has read from disk, apart from the log.
 struct StoredState {
   core::Index applied;
   core::Configuration configuration;
-  std::optional<core::Index> damaged_at;  // see core::NodeStart
+  // Set if the store is damaged. It is the index to which `configuration` belongs; see core::NodeStart.
+  std::optional<core::Index> damaged_at;
   std::vector<core::Acknowledged> acknowledged;
   std::optional<core::MissingEntry> missing;
-  core::Lineage lineage{};  // as the member has last written it down
+  core::Lineage lineage{};  // The summary of the log's terms that the member last saved to disk.
 };
 
-// Takes the entries out of `recovered`. The time and the known term are left to the caller.
+// Builds the Raft core's initial state, and moves the entries out of `recovered`. The caller must still set `now` and
+// `known_term` in the result.
 [[nodiscard]] core::NodeStart node_start(log::RecoveredLog& recovered, StoredState stored,
                                          base::Duration election_timeout, base::Rng& rng);
 
-// The members to ask: those of the configuration at the end of the log, committed or not. It may be empty.
+// Returns the members whose Raft state a starting member requests. They are the members of the newest configuration in
+// the log, whether or not it is committed. The result may be empty.
 [[nodiscard]] std::vector<core::Member> members_to_ask(const core::NodeStart& start);
 
-// What a member without a replica tells `peer`. `last` is the end of its log.
+// Returns the Raft state that a starting member reports to `peer` in a handshake, before its Replica exists. `last` is
+// the last entry of its log.
 [[nodiscard]] core::Testimony testimony_at_start(core::Term term, core::EntryId last,
                                                  const std::vector<core::Acknowledged>& acknowledged, core::NodeId peer,
                                                  core::Lineage lineage = {});
-// The lineage that a member tells before it has a replica. `start` is what node_start() has returned.
+// Returns the summary of the log's terms that a starting member sends in handshakes, before its Replica exists. `start`
+// is the result of node_start().
 [[nodiscard]] core::Lineage lineage_at_start(const core::NodeStart& start, core::NodeId self);
 [[nodiscard]] core::EntryId end_of(const log::RecoveredLog& recovered);
 
-// Whether `missing` replaces the note on the disk. After its introduction, a member that lacks entries that it has never
-// acknowledged is only behind.
+// Returns true if `missing` should overwrite the on-disk record of the committed entry that this member lacks.
+// `is_introduced` is true once the startup handshakes are over. From then on, a missing entry that this member never
+// acknowledged is ordinary lag and is not recorded.
 [[nodiscard]] bool is_worth_noting(const std::optional<core::MissingEntry>& missing, bool is_introduced);
 
 }  // namespace whitewater::replica

@@ -1,5 +1,6 @@
-// PendingProposals: the proposals of this member's own clients that have no answer yet, in the order of their sequence
-// numbers, with the moments at which each passed a stage. Bounded by the owner. Pure.
+// PendingProposals holds the unanswered proposals of this member's clients in the order of their sequence numbers. Each
+// proposal records when it passed each processing stage. The owner limits the number of proposals. The class does no
+// I/O.
 #pragma once
 
 #include <cstdint>
@@ -17,38 +18,48 @@ namespace whitewater::replica {
 
 struct PendingProposal {
   enum class State : std::uint8_t {
-    held,      // not with any leader: may be proposed (again) without harm
-    proposed,  // appended by this leader or on its way to another: only the log tells whether it is applied
+    held,  // No leader has the proposal, so it is safe to propose it, or to propose it again.
+    // The proposal was appended by this member or forwarded to the leader. Only the log can show whether it takes
+    // effect.
+    proposed,
     done,
   };
   State state = State::held;
-  base::Errc held_for = base::Errc::no_leader;  // what its client is told if it ends while it is held
+  // The error that the client gets if the proposal times out in the state `held`.
+  base::Errc held_for = base::Errc::no_leader;
   base::SharedBytes payload;
-  std::optional<core::ConfigurationChange> change;  // instead of a payload
+  // Set instead of `payload` if the proposal is a configuration change.
+  std::optional<core::ConfigurationChange> change;
   StageTimes times;
   base::Instant deadline;
-  std::uint64_t client = 0;      // the sequence number of the first attempt: what the client waits for. Zero: no client
-  std::uint64_t connection = 0;  // to the leader that it was forwarded over, as the replica counts them
-  // The latest term in which a leader may have appended it. If an entry of a later term is applied first, this proposal
-  // never will be.
+  // The ticket that the client waits for, which is the sequence number of the first attempt. It is zero if no client
+  // waits.
+  std::uint64_t client = 0;
+  // Identifies the connection over which the proposal was forwarded to the leader. The replica numbers these
+  // connections consecutively.
+  std::uint64_t connection = 0;
+  // The latest term in which a leader may have appended this proposal. If an entry of a later term is applied first,
+  // the proposal will never be applied.
   base::Term proposed_term;
-  bool is_cancelled = false;  // its client has gone, so it is not proposed (again)
-  base::Term leader_term;     // not zero: only this member may append it, as the leader of this term
+  bool is_cancelled = false;  // True if the client has given up. The proposal is then not proposed or retried any more.
+  // If this is not zero, the proposal may only be appended by this member while it leads in this term.
+  base::Term leader_term;
 };
 
 class PendingProposals {
  public:
   explicit PendingProposals(std::uint64_t first_sequence) : first_(first_sequence) {}
 
-  // Returns the proposal's sequence number.
+  // Adds a proposal and returns its sequence number.
   std::uint64_t add(PendingProposal proposal);
-  // Nothing when it has been answered already.
+  // Returns the proposal with this sequence number, or null if it is unknown or already answered.
   [[nodiscard]] PendingProposal* find(std::uint64_t sequence);
-  // Marks it answered.
+  // Marks the proposal with this sequence number as answered, and frees its payload.
   void finish(std::uint64_t sequence);
-  // Every one that is not answered, in order; `visit` must not add or finish any.
+  // Calls `visit` for each unanswered proposal in sequence order. `visit` must not add or finish proposals.
   void for_each(const std::function<void(std::uint64_t, PendingProposal&)>& visit);
-  // Ends those whose deadline has passed. `on_expired` gets the sequence and the state it was in.
+  // Finishes every proposal whose deadline has passed. For each, it calls `on_expired` with the sequence number and a
+  // copy of the proposal as it was before.
   void expire(base::Instant now, const std::function<void(std::uint64_t, const PendingProposal&)>& on_expired);
 
   [[nodiscard]] std::size_t count() const { return unanswered_count_; }
@@ -57,7 +68,7 @@ class PendingProposals {
  private:
   void drop_done();
 
-  std::uint64_t first_;  // sequence of queue_.front()
+  std::uint64_t first_;  // The sequence number of `queue_.front()`.
   std::deque<PendingProposal> queue_;
   std::size_t unanswered_count_ = 0;
   std::size_t payload_bytes_ = 0;

@@ -9,7 +9,8 @@
 namespace whitewater::replica {
 namespace {
 
-// Lower than the warning, so that a use near one of the thresholds does not fill the log.
+// A prefix is reported as having room again below this share of its quota. The value is lower than the warning
+// threshold, so that usage near a threshold does not flood the log.
 constexpr double roomy_ratio = 0.7;
 
 }  // namespace

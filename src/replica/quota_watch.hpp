@@ -1,5 +1,5 @@
-// QuotaWatch: a line in the log when a prefix comes near its quota, reaches it, and has room again. Pure; owned by the
-// MemberFsm.
+// QuotaWatch produces a log line when a key prefix approaches its quota, reaches it, or has room again. MemberFsm owns
+// it, and it does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -17,13 +17,13 @@ namespace whitewater::replica {
 
 class QuotaWatch {
  public:
-  // Appends a line for each change since the last look.
+  // Appends a log line to `lines` for each prefix whose fill level has changed since the last call.
   void look(const kv::QuotaTable& quotas, std::vector<base::LogLine>& lines);
 
  private:
   enum class Fill : std::uint8_t { roomy, near, reached };
 
-  std::map<std::string, Fill> told_;  // by prefix
+  std::map<std::string, Fill> told_;  // The fill level that was last logged for each key prefix.
 };
 
 }  // namespace whitewater::replica

@@ -16,7 +16,8 @@ namespace {
 constexpr std::uint64_t store_group_entries_min = 256;
 constexpr std::size_t store_group_bytes_min = 256UL << 10;
 
-// Sequence numbers of one incarnation start above every earlier one's: 2^40 requests per run.
+// Returns the first request sequence number for this incarnation. Each incarnation gets its own range of 2^40 numbers,
+// above those of all earlier ones.
 std::uint64_t first_sequence(base::Incarnation incarnation) { return (incarnation.value << 40) + 1; }
 
 bool is_accepted_append(const core::Message& message) {
@@ -24,7 +25,8 @@ bool is_accepted_append(const core::Message& message) {
   return response != nullptr && !response->rejected;
 }
 
-// Keeps only the last of several acknowledgements to one leader, because it covers the others.
+// Appends `messages` to `out`. Of consecutive append acknowledgements to the same leader, only the last is kept,
+// because it covers the others.
 void append_collapsed(std::vector<core::Message>& out, std::vector<core::Message> messages) {
   for (core::Message& message : messages) {
     if (!out.empty() && is_accepted_append(out.back()) && is_accepted_append(message) && out.back().to == message.to &&
@@ -81,7 +83,8 @@ base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accept
 }
 
 bool Replica::has_room_for_client(std::size_t command_bytes) const {
-  if (is_store_damaged() || is_read_only_) return true;  // it is refused at once
+  // Let the request through, because on_propose() refuses it immediately in these states.
+  if (is_store_damaged() || is_read_only_) return true;
   if (node_.committed() - store_->applied_index() > options_.apply_backlog_entries_max / 2) return false;
   return pending_.count() == 0 || (pending_.count() < options_.pending_proposals_max / 8 * 7 &&
                                    pending_.payload_bytes() + command_bytes <= options_.pending_bytes_max / 8 * 7);
@@ -112,7 +115,8 @@ base::Result<Ticket> Replica::add_proposal(base::Instant now, PendingProposal pr
   return ticket;
 }
 
-// A write that was proposed again has a new sequence number, and only a search finds it.
+// Marks the writes as cancelled. A retried write has a new sequence number, so tickets that are not found directly are
+// searched for among all pending proposals.
 void Replica::on_cancelled(std::vector<Ticket> tickets) {
   std::erase_if(tickets, [this](Ticket ticket) {
     PendingProposal* proposal = pending_.find(ticket);
@@ -151,7 +155,8 @@ void Replica::note_stage(std::deque<AwaitedEntry>& awaiting, core::Index reached
 void Replica::on_tick(base::Instant now) {
   look_at_clock(now);
   last_tick_ = now;
-  // Other threads read the store too, and so do the scrub and the comparison.
+  // Poll the store for damage that was found outside this class: by reader threads, the scrub, or the comparison with
+  // other members' stores.
   const auto failure = node_.is_store_damaged() ? std::nullopt : store_->failure();
   if (failure && failure->is_damage) on_damage_found(now, failure->text);
   node_.on_tick(now);
@@ -159,8 +164,8 @@ void Replica::on_tick(base::Instant now) {
   put_off_.clear();
   expire(now);
   propose_held();
-  // Offer again what a busy backend refused earlier: the next commit, which would do so, never comes while the log is
-  // full.
+  // Retry writing changes that the store's backend refused while it was busy. Normally the next commit triggers that,
+  // but nothing commits while the log is full.
   maybe_persist_store();
 }
 
@@ -172,7 +177,8 @@ void Replica::on_persisted(base::Instant now, std::uint64_t token) {
   node_.on_persisted(now, token);
   release_deferred(token);
   note_stage(awaiting_disk_, node_.log().durable_index(), &StageTimes::log_written);
-  // Here too, because a leader without followers gets no message, and on_message() notes this stage otherwise.
+  // on_message() normally records the `replicated` time. Record it here too, because a leader without followers
+  // receives no messages.
   note_stage(awaiting_quorum_, node_.replicated_index(), &StageTimes::replicated);
   maybe_persist_store();
 }
@@ -183,7 +189,7 @@ void Replica::maybe_persist_store() {
   if (is_due || store_->has_unpersisted(store_group_entries_min, store_group_bytes_min)) persist_store();
 }
 
-// The store may only become durable as far as the own log is (hazard S12).
+// Writes applied changes to the store's backend, but never past the durable end of this member's log (hazard S12).
 void Replica::persist_store() {
   const core::Index upto = std::min(node_.log().durable_index(), store_->applied_index());
   use_store([&] { is_persisting_ = store_->persist_some(upto, options_.overlay_bytes_max, options_.store_group); });
@@ -197,7 +203,9 @@ void Replica::on_log_read(base::Instant now, core::NodeId peer, std::vector<core
 
 void Replica::on_peer_connected(core::NodeId peer) { node_.on_peer_connected(peer); }
 
-// Requests may have been lost with the old connection. Any later one that is applied shows which (answer_applied).
+// Forwarded proposals may have been lost with the old connection, so an empty transaction is proposed over the new one.
+// Once it or any other later proposal is applied, answer_applied() knows that the earlier ones which are still pending
+// were lost.
 void Replica::on_link_up(base::Instant now, core::NodeId peer) {
   look_at_clock(now);
   if (peer == node_.leader()) take_reads_back();
@@ -237,8 +245,9 @@ void Replica::on_damage_found(base::Instant now, const std::string& sentence) {
   told_revision_ = 0;
 }
 
-// Entries that stay unapplied have an unknown outcome, so a read need not see them. That holds only if this run has applied
-// all entries of earlier terms, and all from the time when other members answered clients too.
+// Switches to serving only reads, because the cluster's only store is damaged. Entries that stay unapplied have an
+// unknown outcome, so reads need not see them. That is true only if no client was answered from them. So this process
+// must have applied all entries of earlier terms, and all entries from when other members served clients too.
 void Replica::become_read_only(const std::string& damage) {
   store_->note_damage(damage);
   is_read_only_ = true;
@@ -272,8 +281,8 @@ std::unique_ptr<kv::Store> Replica::install_snapshot(base::Instant now, core::Sn
   WW_ASSERT(store->durable_applied_index() == point.index);
   WW_ASSERT(can_install(point.index, point.term));
   look_at_clock(now);
-  // A proposal that is under way may be in the snapshot, whose entries this member does not see. Its outcome is
-  // unknown, so it must not be proposed again.
+  // A proposal in flight may already be included in the snapshot, whose individual entries this member never sees. Its
+  // outcome is therefore unknown, and it must not be proposed again.
   pending_.for_each([](Ticket, PendingProposal& proposal) { proposal.proposed_term = core::term_max; });
   just_proposed_.clear();
   unapplied_.clear();
@@ -354,7 +363,8 @@ void Replica::try_propose(Ticket ticket, PendingProposal& proposal) {
   }
 }
 
-// No leader has appended it. etcd's clients repeat no write, so it waits where that may help.
+// Handles a proposal that was refused, and so was not appended by any leader. If the reason is temporary, the proposal
+// is queued for a retry instead of failing, because etcd's clients do not retry writes.
 void Replica::on_refused(Ticket ticket, PendingProposal& proposal, base::Errc reason) {
   const bool is_leadership = reason == base::Errc::not_leader || reason == base::Errc::no_leader;
   if (!is_leadership && reason != base::Errc::too_many_requests) return fail(ticket, reason);
@@ -363,8 +373,8 @@ void Replica::on_refused(Ticket ticket, PendingProposal& proposal, base::Errc re
   is_leadership ? held_.push_back(ticket) : put_off_.push_back(ticket);
 }
 
-// Proposes requests that found no leader, or that a former leader refused, as soon as a leader is known. Only requests
-// that were certainly never appended are in held_ (hazard S53).
+// Proposes the requests in `held_` once a leader is known. These requests found no leader or were refused by a former
+// one. `held_` contains only requests that are certain not to be in the log, so none can be applied twice (hazard S53).
 void Replica::propose_held() {
   if (held_.empty() || !has_leader()) return;
   std::deque<Ticket> tickets = std::exchange(held_, {});
@@ -391,8 +401,9 @@ void Replica::on_unsent(const std::vector<core::RequestId>& forwarded) {
   for (const core::RequestId& request : forwarded) on_rejected({request, base::Errc::no_leader});
 }
 
-// A lost request is in no log that can still commit, so proposing it again cannot apply it twice. It gets a new number: a
-// late refusal of the first attempt must not be taken for one of the second.
+// Retries the proposals for which `is_lost` returns true. A lost proposal is in no log that can still commit it, so the
+// retry cannot apply it twice. The retry gets a new sequence number, so that a late refusal of the first attempt is not
+// mistaken for a refusal of the second.
 void Replica::propose_lost_again(const std::function<bool(const PendingProposal&)>& is_lost) {
   std::vector<Ticket> lost;
   pending_.for_each([&](Ticket ticket, PendingProposal& proposal) {
@@ -416,7 +427,7 @@ void Replica::expire(base::Instant now) {
     const base::Errc refusal = has_leader() ? proposal.held_for : base::Errc::no_leader;
     end_proposal(proposal, is_known ? refusal : base::Errc::timed_out);
   });
-  // Nothing else removes them from held_ while there is no leader.
+  // Remove the expired proposals from `held_`. Nothing else does that while there is no leader.
   if (pending_.count() < pending_before) {
     std::erase_if(held_, [&](Ticket ticket) { return pending_.find(ticket) == nullptr; });
   }
@@ -431,11 +442,13 @@ void Replica::expire(base::Instant now) {
   };
   expire_reads(waiting_reads_);
   for (ConfirmedReads& confirmed : confirmed_) expire_reads(confirmed.reads);
-  // The question or its answer was lost.
+  // Retry the reads if the oldest batch has waited too long, because its ReadIndex request or the response was probably
+  // lost.
   if (!batches_.empty() && now - batches_.front().started >= options_.read_retry_interval) take_reads_back();
 }
 
-// The reads under way share the next batch, under a new tag (hazard S50).
+// Moves the reads of all batches in flight back to `waiting_reads_`. They are retried in the next batch, which has a
+// new tag (hazard S50).
 void Replica::take_reads_back() {
   for (; !batches_.empty(); batches_.pop_back()) {
     waiting_reads_.insert(waiting_reads_.begin(), batches_.back().reads.begin(), batches_.back().reads.end());
@@ -461,8 +474,9 @@ void Replica::start_read_batch() {
   batches_.push_back({tag, now_, node_.term(), std::exchange(waiting_reads_, {})});
 }
 
-// A refused batch keeps its tag until the retry interval is over: a member that believes in a deposed leader would
-// otherwise ask it again and again. An answer also confirms the batches that began before its own.
+// Handles the response to a ReadIndex request. A successful response also confirms all batches that started earlier. A
+// refused batch is retried only after the retry interval, because a member that still believes in a deposed leader
+// would otherwise retry in a tight loop.
 void Replica::on_read_result(const core::ReadResult& result) {
   if (!result.index || batches_.empty() || result.tag > batches_.back().tag) return;
   for (; !batches_.empty() && batches_.front().tag <= result.tag; batches_.pop_front()) {
@@ -519,7 +533,8 @@ void Replica::apply_slice() {
     WW_ASSERT(store_->applied_index() == entry.index);
     if (entry.term > applied_term_) {
       applied_term_ = entry.term;
-      // Terms never go back along the log (thesis §3.6.3).
+      // Terms never decrease along the log (thesis §3.6.3). So pending proposals from earlier terms can no longer be
+      // applied, and are safe to retry.
       propose_lost_again([&](const PendingProposal& proposal) { return proposal.proposed_term < entry.term; });
     }
     unapplied_.pop_back();
@@ -549,7 +564,8 @@ bool Replica::apply(const core::Entry& entry, kv::WorkBudget& budget) {
 
 void Replica::note_configuration(const core::Entry& entry) {
   auto configuration = core::decode_configuration(entry.payload.view());
-  WW_ASSERT(configuration.has_value());  // the core took it from its log
+  // Decoding cannot fail, because the Raft core decoded this entry when it entered the log.
+  WW_ASSERT(configuration.has_value());
   effects_.configurations.push_back({entry.index, entry.term, std::move(*configuration)});
 }
 
@@ -559,7 +575,8 @@ void Replica::answer_applied(const core::Entry& entry, kv::Applied applied) {
     return;
   }
   PendingProposal* proposal = pending_.find(entry.request.sequence);
-  if (proposal == nullptr) return;  // of an earlier run, or given up
+  // Nobody waits for this entry if it was proposed before a restart, or if its request has timed out.
+  if (proposal == nullptr) return;
   proposal->times.committed = now_;
   if (proposal->client != 0) {
     effects_.proposals.push_back(
@@ -569,7 +586,8 @@ void Replica::answer_applied(const core::Entry& entry, kv::Applied applied) {
   pending_.finish(entry.request.sequence);
   if (connection <= settled_connection_) return;
   settled_connection_ = connection;
-  // What this entry's leader has taken from earlier connections lies before this entry.
+  // Any proposal that this entry's leader received over an earlier connection precedes this entry in the log. So such
+  // proposals that are still pending were lost.
   propose_lost_again([&](const PendingProposal& earlier) {
     return earlier.proposed_term == entry.term && earlier.connection < connection;
   });
@@ -594,12 +612,12 @@ Effects Replica::take_effects() {
     proposal->connection = connection_;
     forwarded_to_ = node_.leader();
   }
-  // 1. Persist before anything that depends on it may leave.
+  // Step 1: hand the write to the log. Messages that depend on it are held back below until it is durable.
   if (output.persist) {
     issued_token_ = output.persist->token;
     effects_.persist = std::move(output.persist);
   }
-  // 2. Send what may travel beside the write; keep the rest until it is durable.
+  // Step 2: send the messages that need not wait for the log write, and defer the others until it is durable.
   for (core::Message& message : output.messages) effects_.send.push_back(std::move(message));
   if (!output.after_persist.empty()) {
     if (issued_token_ <= durable_token_) {
@@ -611,7 +629,7 @@ Effects Replica::take_effects() {
       append_collapsed(deferred_.back().messages, std::move(output.after_persist));
     }
   }
-  // 3. Apply, then 4. reply.
+  // Steps 3 and 4: apply the committed entries, and then reply to the clients.
   unapplied_.insert(unapplied_.begin(), std::move_iterator(output.committed.rbegin()),
                     std::move_iterator(output.committed.rend()));
   const bool has_output = effects_.persist || !effects_.send.empty();
@@ -643,7 +661,8 @@ bool Replica::is_log_kept_for_follower() const {
   return node_.role() == core::Role::leader && node_.releasable_behind_healthy() < store_->durable_applied_index();
 }
 
-// Waiting reads are worth a timer only where the answer to the batch before them takes much longer.
+// Returns the latest time at which the replica needs its next tick. A timer for the next pipelined batch of reads is
+// set only if a ReadIndex round trip takes much longer than the pipeline interval.
 base::Instant Replica::next_deadline() const {
   constexpr int intervals_min = 4;
   const bool is_far = last_batch_time_ > intervals_min * options_.node.pipeline_interval;

@@ -1,7 +1,8 @@
-// Replica: one member's core, store and clients' requests, put in the one safe order: persist, send, apply, reply.
-// Sans-I/O: inputs are values, effects are returned by take_effects, and the same code runs in the server's loop and in
-// the simulator. Owned by the server on the replica's thread. It neither waits nor reads a clock; it evaluates no read
-// itself: a finished read means "the store may now be read".
+// Replica combines one member's Raft core, its store and its clients' requests. It enforces the safe order of steps:
+// persist, send, apply, reply. It does no I/O, never waits and never reads a clock. Inputs are values and
+// take_effects() returns the effects, so the same code runs in the server's loop and in the simulator. The server owns
+// it and uses it on the replica's thread. Replica does not execute reads: a finished read only means that the caller
+// may now read the store.
 //
 //   clients ─ on_propose / on_read ─┐                      ┌─► persist ─► the log ─► on_persisted
 //   peers ─── on_message ───────────┼─► core ─► Effects ───┼─► send
@@ -26,47 +27,58 @@ namespace whitewater::replica {
 
 struct ReplicaOptions {
   core::NodeOptions node;
-  base::Incarnation incarnation;      // makes request ids unique over restarts
-  std::uint32_t sequence_offset = 0;  // random, so that a run on an older disk does not repeat the ids of a lost run
-  base::Duration request_timeout = base::seconds(7);  // etcd's: 5 s and two election time-outs
+  // The number of times that this member has started. It makes request ids unique across restarts.
+  base::Incarnation incarnation;
+  // A random offset for request ids. It keeps a member that restarts on an older copy of its disk from reusing ids,
+  // although its incarnation repeats.
+  std::uint32_t sequence_offset = 0;
+  // The time after which a request fails. The default matches etcd's, which is 5 s plus two election timeouts.
+  base::Duration request_timeout = base::seconds(7);
   base::Duration read_retry_interval = base::milliseconds(500);
-  std::size_t pending_proposals_max = 16384;  // more are refused with too_many_requests
+  // The limit on unanswered proposals. Further proposals are refused with too_many_requests.
+  std::size_t pending_proposals_max = 16384;
   std::size_t pending_bytes_max = 64UL << 20;
   std::size_t pending_reads_max = 65536;
-  std::size_t overlay_bytes_max = kv::overlay_bytes_max;  // applied and not in the store's backend before writes wait
-  std::uint64_t apply_backlog_entries_max = 5000;         // committed and not applied: etcd's limit before it refuses
-  std::size_t slice_units = kv::WorkBudget::slice_units;  // applied by one take_effects()
-  kv::GroupLimits store_group = {};                       // written to the store's backend at once
-  // A write to the backend costs as much as ten records in it, and no client waits for it. So applied entries gather for
-  // this long, or until there are enough of them.
+  // The limit on data that is applied but not yet written to the store's backend. Applying pauses when it is reached.
+  std::size_t overlay_bytes_max = kv::overlay_bytes_max;
+  // Proposals are refused while more than this many entries are committed but not applied. etcd has the same limit.
+  std::uint64_t apply_backlog_entries_max = 5000;
+  // The amount of work, in kv::WorkBudget units, that one call of take_effects() spends on applying entries.
+  std::size_t slice_units = kv::WorkBudget::slice_units;
+  kv::GroupLimits store_group = {};  // The limits on the size of one write to the store's backend.
+  // Applied entries are batched for this long, or until there are enough of them, before they are written to the
+  // store's backend. Each write has an overhead equal to about ten records, and no client waits for it.
   base::Duration store_delay{0};
 };
 
 using Ticket = std::uint64_t;
 
-// How much of the log's budget is in use.
+// How much of the log's size budget is in use, which determines for whom old entries are kept.
 enum class LogPressure : std::uint8_t {
-  low,       // entries are kept until every member has them
-  high,      // only for members that answer
-  critical,  // for no member
+  low,       // Entries are kept until every member has them.
+  high,      // Entries are kept only for members that respond to the leader.
+  critical,  // Entries are not kept for any other member.
 };
 
 struct ProposalDone {
   Ticket ticket = 0;
-  // no_leader, too_many_requests, no_space, request_too_large, cancelled, and the refusals of a membership change: not applied and
-  // never will be. timed_out, stopped: unknown. A membership change that took effect is answered with an empty
-  // response.
+  // The command's response, or an error. After no_leader, too_many_requests, no_space, request_too_large, cancelled, or
+  // the refusal of a membership change, the proposal was not applied and never will be. After timed_out or stopped, its
+  // fate is unknown. A successful membership change has an empty response.
   base::Result<kv::CommandResponse> outcome;
   StageTimes times;
-  std::shared_ptr<kv::Txn> unread{};  // see kv::Applied
+  // Set if the key-value pairs of the response have yet to be read. The response then comes from this transaction; see
+  // kv::Applied.
+  std::shared_ptr<kv::Txn> unread{};
 };
 
 struct ReadDone {
   Ticket ticket = 0;
-  base::Result<void> outcome;  // success: the store holds everything acknowledged before the read began
+  // On success, the store contains every write that was acknowledged before the read began.
+  base::Result<void> outcome;
 };
 
-// A configuration that is committed and applied here, in order.
+// A committed configuration that this member has applied. These are reported in log order.
 struct AppliedConfiguration {
   core::Index index;
   core::Term term;
@@ -81,8 +93,9 @@ struct Effects {
   std::vector<core::LogRead> log_reads;
   std::vector<core::SnapshotWanted> snapshots;
   std::vector<AppliedConfiguration> configurations;
-  // The store has reached this revision: a reader that follows it finds what is new in its records. Also set after an
-  // installed snapshot, which replaces the store and skips revisions, and after a change of kv::Store::standby().
+  // Set to the store's current revision when that has changed, so that watchers can read the new records. It is also
+  // set after a change of kv::Store::standby(), and after a snapshot is installed, which replaces the store and skips
+  // revisions.
   std::optional<kv::Revision> revision;
 
   [[nodiscard]] bool empty() const {
@@ -91,63 +104,73 @@ struct Effects {
   }
 };
 
-// Times that the process did not run: it was suspended, had no CPU, or stood still in a system call.
+// Counts the stalls of this process, during which it was suspended, got no CPU, or was blocked in a system call.
 struct StallCounters {
-  std::uint64_t stalls = 0;    // inputs that came later than half an election time-out after the last tick
-  base::Duration last_gap{0};  // of the last stall
+  // The number of inputs that arrived more than half an election timeout after the last tick.
+  std::uint64_t stalls = 0;
+  base::Duration last_gap{0};  // The duration of the last stall.
 };
 
-// Every input carries the time. After a stall the replica trusts no leadership and no lease from before it, whichever
-// input comes first. Otherwise it could answer a request for a vote by a clock that has jumped.
+// Every input carries the current time, so whichever input comes first after a process stall detects that stall. The
+// replica then distrusts the leadership and the lease timing from before it. Otherwise it could answer a vote request
+// based on a clock that has jumped.
 class Replica {
  public:
   Replica(ReplicaOptions options, core::NodeStart start, std::unique_ptr<kv::Store> store);
 
-  // A write. On a refusal nothing was proposed; otherwise exactly one ProposalDone follows. With a `leader_term` it is appended
-  // by this member as the leader of that term, or not at all: what one leader has decided never comes after its successor's start.
+  // Proposes a write. If an error is returned, nothing was proposed. Otherwise exactly one ProposalDone with the
+  // returned ticket follows. If `leader_term` is set, the write is appended only by this member as the leader of that
+  // term. That keeps one leader's decision from entering the log after a successor has taken over.
   base::Result<Ticket> on_propose(base::Instant now, base::Instant accepted, base::SharedBytes command,
                                   core::Term leader_term = {});
-  // A change of who is a member. Otherwise as on_propose.
+  // Proposes a membership change. Errors and results are reported as for on_propose().
   base::Result<Ticket> on_propose_change(base::Instant now, core::ConfigurationChange change);
-  // The clients of these writes have given up. A write that no leader has got is not proposed any more: its client may go on as if
-  // it had failed. A write that a leader may have appended takes its course.
+  // Reports that the clients of these writes have given up. A write that has not reached a leader is not proposed any
+  // more, so its client may treat it as failed. A write that a leader may have appended is not affected.
   void on_cancelled(std::vector<Ticket> tickets);
-  // A linearizable read. Otherwise as on_propose; the ReadDone's success lets the caller read the store.
+  // Starts a linearizable read. Unless an error is returned, exactly one ReadDone with the returned ticket follows. If
+  // that reports success, the caller may read the store.
   base::Result<Ticket> on_read(base::Instant now);
   void on_message(base::Instant now, core::Message message);
   void on_tick(base::Instant now);
   void on_persisted(base::Instant now, std::uint64_t token);
   void on_log_read(base::Instant now, core::NodeId peer, std::vector<core::Entry> entries);
   void on_peer_connected(core::NodeId peer);
-  // The link that carries forwarded requests to `peer` has a new connection. Nothing arrives over the old one any more.
+  // Reports that the link for forwarding requests to `peer` has reconnected. `peer` receives nothing more over the old
+  // connection.
   void on_link_up(base::Instant now, core::NodeId peer);
-  // See Node::on_peer_gone.
+  // Reports evidence that the process of `peer` has exited. If it was the leader, an election starts early; see
+  // Node::on_peer_gone().
   void on_peer_gone(base::Instant now, core::NodeId peer);
   void set_all_know_promises(bool do_all_know) { node_.set_all_know_promises(do_all_know); }
-  // What another member tells when the two connect; see Node::on_told and Node::missing.
+  // Handles the Raft state that `member` reported in its handshake; see Node::on_told() and Node::missing().
   void on_told(base::Instant now, core::NodeId member, const core::Testimony& testimony);
   void on_log_ends(base::Instant now, const std::map<core::NodeId, core::EntryId>& ends);
   [[nodiscard]] core::Testimony testimony_for(core::NodeId member) { return node_.testimony_for(member); }
   [[nodiscard]] std::vector<core::Acknowledged> acknowledged_by_all() { return node_.acknowledged_by_all(); }
-  // Requests in a message of Effects::send to the leader that certainly never left: they are proposed again.
+  // Reports forwarded requests from Effects::send that were definitely never sent to the leader. The replica proposes
+  // them again.
   void on_unsent(const std::vector<core::RequestId>& forwarded);
   void on_snapshot_started(core::NodeId peer, core::Index index) { node_.on_snapshot_started(peer, index); }
   void on_snapshot_sent(base::Instant now, core::NodeId peer, core::Index index);
-  // Whether a store that ends at this committed entry is of use: it is beyond the log, or it mends a damaged one.
+  // Returns true if a store that ends at this committed entry is worth installing, because it is ahead of the log or
+  // replaces a damaged store.
   [[nodiscard]] bool can_install(core::Index index, core::Term term) const;
-  // `store`, durable and the one that the next start opens, takes the place of the present one, which is returned. Only
-  // what can_install().
+  // Replaces the current store with `store`, and returns the old one. `store` must be durable, and must be the store
+  // that the next start would open. Call this only if can_install() returns true for `point`.
   std::unique_ptr<kv::Store> install_snapshot(base::Instant now, core::SnapshotPoint point,
                                               std::unique_ptr<kv::Store> store);
-  // The store is not used any more, unless this member is alone.
+  // Reports damage in the store, which `sentence` describes. The replica stops using the store, unless it is the
+  // cluster's only copy (is_alone()).
   void on_damage_found(base::Instant now, const std::string& sentence);
-  // Gives up the damaged store, to make room for a whole one.
+  // Returns the damaged store and puts a placeholder in its place, so that the caller can make room for an intact one.
   std::unique_ptr<kv::Store> take_damaged_store();
   void on_fetched(base::Instant now, core::Fetched fetched);
-  // The damage that this member has found while it is_alone() was a passing error.
+  // Reports that the damage found in the cluster's only store (is_alone()) has turned out to be a transient error.
   void on_damage_refuted() { node_.set_lone_damage(false); }
-  // Runs work on a store that is not known to be damaged. Damage that it meets stops the store's use, and not the member.
-  // A member that is alone has no other store, so it goes on reading this one: is_read_only().
+  // Runs `work` unless the store is known to be damaged. If `work` finds damage, the replica stops using the store, but
+  // the member keeps running. If this store is the cluster's only copy, the member keeps serving reads from it; see
+  // is_read_only().
   template <class Work>
   void use_store(Work&& work) {
     if (node_.is_store_damaged() || is_read_only_) return;
@@ -158,8 +181,8 @@ class Replica {
       if (is_alone()) become_read_only(damage.sentence());
     }
   }
-  // The log's space: while full, this leader takes no writes. They wait while it `is_being_freed`, and are refused
-  // otherwise (no_space).
+  // Sets whether the log is full. While it is, a leader appends no writes. They wait if `is_being_freed` is true, and
+  // fail with no_space otherwise.
   void set_log_full(bool full, bool is_being_freed = false);
   void set_log_room(core::LogRoom room) { node_.set_room(room); }
   void set_pending_max(std::size_t proposals, std::size_t bytes) {
@@ -169,30 +192,36 @@ class Replica {
   void set_disk_stalled(bool is_stalled) { node_.set_disk_stalled(is_stalled); }
   void set_leaving(std::set<core::NodeId> leaving) { node_.set_leaving(std::move(leaving)); }
   void set_sick(std::set<core::NodeId> sick) { node_.set_sick(std::move(sick)); }
-  // Hands leadership over before a stop; the caller waits until is_leader() is false or gives up. False: no member can
-  // take it.
+  // Starts a leadership transfer before a shutdown. Returns false if no member can take over. Otherwise the caller
+  // waits until is_leader() is false, or until its own timeout.
   bool transfer_leadership(base::Instant now);
-  // Hands leadership to one of these while this member goes on. False: none of them can take it.
+  // Starts a leadership transfer to one of `members`, for a leader that keeps running. Returns false if none of them
+  // can take over.
   bool transfer_leadership_to(base::Instant now, const std::set<core::NodeId>& members);
-  // See Node::resign.
+  // Makes this leader step down without a leadership transfer; see Node::resign().
   void resign() { node_.resign(now_); }
-  // Ends every request with `stopped`.
+  // Fails every pending request with `stopped`, and writes the applied entries to the store's backend.
   void stop();
 
-  // Applies one slice at most. While there is something to persist or send, the slice is put off to the next call: disks and
-  // other members then work while this one applies.
+  // Returns the effects of all inputs since the last call, and applies at most one bounded batch of entries. If there
+  // is something to persist or send, applying is deferred to the next call. The disk and the other members then work
+  // while this member applies.
   [[nodiscard]] Effects take_effects();
-  // Work is left that waits for no input: call take_effects() again, after others have had a turn.
+  // Returns true if work is left that needs no further input. The caller should let other tasks run, and then call
+  // take_effects() again.
   [[nodiscard]] bool has_more() const { return are_requests_due_ || has_store_work(); }
-  // The part of it that applies entries or persists them.
+  // Returns true if entries are ready to be applied or to be written to the store's backend.
   [[nodiscard]] bool has_store_work() const;
-  // That next call need not wait for a turn.
+  // Returns true if the last take_effects() deferred applying entries. The caller should then call it again without
+  // yielding to other tasks.
   [[nodiscard]] bool is_apply_put_off() const { return is_apply_put_off_; }
-  // The newest entry that the log need not keep: applied durably here and, as far as the pressure allows to wait for
-  // it, held by the other members. A member that comes too late gets a snapshot. The result is one entry earlier, so
-  // that the first retained entry always has a known predecessor.
+  // Returns the index up to which the log may discard entries. These entries are durably applied on this member. The
+  // other members hold them too, as far as `pressure` allows waiting for them, and a member that still needs them gets
+  // a snapshot. The result is one entry lower than that, so that the first retained entry always has a known
+  // predecessor.
   [[nodiscard]] core::Index releasable(LogPressure pressure = LogPressure::low) const;
-  // This leader could release more entries, if a follower that answers did not still need them.
+  // Returns true if this member is the leader and keeps log entries only because a responsive follower still needs
+  // them.
   [[nodiscard]] bool is_log_kept_for_follower() const;
   void on_log_released(core::Index upto) { node_.on_released(upto); }
 
@@ -200,29 +229,32 @@ class Replica {
   [[nodiscard]] kv::Store& store() { return *store_; }
   [[nodiscard]] const kv::Store& store() const { return *store_; }
   [[nodiscard]] bool is_leader() const { return node_.role() == core::Role::leader; }
-  // From the finding of damage until a mended store is as far as the damaged one was. Requests are refused meanwhile.
+  // Returns true from when damage is found until a repaired store has caught up with the damaged one. Requests are
+  // refused during that time.
   [[nodiscard]] bool is_store_damaged() const {
     return node_.is_store_damaged() || store_->applied_index() < node_.whole_at();
   }
   [[nodiscard]] bool is_alone() const { return node_.holds_only_copy(); }
-  // This member is alone, and damage keeps it from applying or storing entries. It refuses writes, and answers reads from what
-  // it has applied. The log keeps the rest for the next start.
+  // Returns true if this member holds the cluster's only store, and damage prevents it from applying or storing
+  // entries. It then refuses writes, and serves reads from what it has applied. The unapplied entries stay in the log
+  // for the next start.
   [[nodiscard]] bool is_read_only() const { return is_read_only_; }
   [[nodiscard]] base::Instant next_deadline() const;
   [[nodiscard]] std::size_t pending_proposals() const { return pending_.count(); }
   [[nodiscard]] std::size_t pending_bytes() const { return pending_.payload_bytes(); }
   [[nodiscard]] std::size_t pending_reads() const { return pending_reads_; }
-  // With such a request of a client there would still be room for renewals, probes and the operator.
+  // Returns true if accepting a client's write of this size would still leave capacity for lease renewals, probes and
+  // operator requests.
   [[nodiscard]] bool has_room_for_client(std::size_t command_bytes) const;
   [[nodiscard]] bool has_room_for_read() const { return pending_reads_ < options_.pending_reads_max / 8 * 7; }
-  // Of the commands that other members have proposed, as an AdmissionWindow counts it.
+  // Returns the total cost of the applied commands that other members proposed, in the units of AdmissionWindow.
   [[nodiscard]] std::uint64_t applied_cost_of_others() const { return applied_cost_of_others_; }
-  // From the question for a read index to its answer.
+  // Returns how long the last ReadIndex request took to be answered.
   [[nodiscard]] base::Duration last_read_time() const { return last_batch_time_; }
   [[nodiscard]] std::uint64_t proposals_failed() const { return proposals_failed_; }
   [[nodiscard]] const StallCounters& stalls() const { return stalls_; }
   [[nodiscard]] base::Instant last_tick() const { return last_tick_; }
-  [[nodiscard]] base::Instant now() const { return now_; }  // of the last input
+  [[nodiscard]] base::Instant now() const { return now_; }  // Returns the time of the most recent input.
 
  private:
   struct WaitingRead {
@@ -237,14 +269,17 @@ class Replica {
   };
   struct ConfirmedReads {
     core::Index index;
-    core::Term term;  // see core::ReadResult
+    // The term of the leader that confirmed the reads. Applying an entry of a later term also completes them; see
+    // core::ReadResult.
+    core::Term term;
     std::vector<WaitingRead> reads;
   };
   struct DeferredMessages {
-    std::uint64_t token;  // leave once this persist is durable
+    std::uint64_t token;  // The messages are sent once the Persist with this token is durable.
     std::vector<core::Message> messages;
   };
-  // An entry of this leader's own client, on its way to a stage.
+  // An entry that this leader appended for one of its own clients, and whose next StageTimes timestamp is not recorded
+  // yet.
   struct AwaitedEntry {
     core::Index index;
     Ticket ticket;
@@ -253,7 +288,8 @@ class Replica {
 
   void look_at_clock(base::Instant now);
   void become_read_only(const std::string& damage);
-  // Ends every request that waits: writes that may have been appended with `unknown`, all others with `refusal`.
+  // Fails every pending request. Writes that may have been appended fail with `unknown`, and all other requests with
+  // `refusal`.
   void end_requests(base::Errc refusal, base::Errc unknown);
   [[nodiscard]] bool has_leader() const { return !node_.leader().is_zero() && !node_.is_transferring(); }
   base::Result<Ticket> add_proposal(base::Instant now, PendingProposal proposal);
@@ -267,13 +303,14 @@ class Replica {
   void fail(Ticket ticket, base::Errc reason);
   void prefetch_unapplied() const;
   void apply_slice();
-  // False when the budget was not enough.
+  // Applies `entry` to the store. Returns false if `budget` ran out before the entry was completely applied.
   [[nodiscard]] bool apply(const core::Entry& entry, kv::WorkBudget& budget);
   void note_configuration(const core::Entry& entry);
   void answer_applied(const core::Entry& entry, kv::Applied applied);
   void persist_store();
   void maybe_persist_store();
-  // When the next batch of reads may leave beside those under way; nothing: only when these have ended.
+  // Returns the time at which another batch of reads may start while earlier batches are in flight. Returns nullopt if
+  // it has to wait for them to finish.
   [[nodiscard]] std::optional<base::Instant> next_pipelined_batch() const;
   void start_read_batch();
   void take_reads_back();
@@ -285,39 +322,51 @@ class Replica {
 
   ReplicaOptions options_;
   base::Instant now_;
-  base::Instant last_tick_;  // or the end of the last stall
+  base::Instant last_tick_;  // The time of the last tick, or the end of the last stall if that is later.
   core::Node node_;
   std::unique_ptr<kv::Store> store_;
-  std::vector<core::Entry> unapplied_;  // committed; the next one is the last
+  // The committed entries that are not applied yet, in reverse order, so that the next one is at the back.
+  std::vector<core::Entry> unapplied_;
   bool is_apply_put_off_ = false;
-  bool is_persisting_ = false;     // the store has another group for its backend
-  bool are_requests_due_ = false;  // reads or lost proposals became free to leave after the last output was taken
+  bool is_persisting_ = false;  // True if the store has another batch of changes ready to write to its backend.
+  // True if reads or lost proposals became ready to send after the last Output was taken from the Node.
+  bool are_requests_due_ = false;
   bool is_read_only_ = false;
-  bool holds_all_answered_ = false;  // read-only, and no client was answered from a later entry than the applied one
+  // True if the replica is read-only and its store contains every write that was ever acknowledged to a client. Reads
+  // then need not wait for unapplied entries.
+  bool holds_all_answered_ = false;
   base::Instant persisted_at_;
   StallCounters stalls_;
-  kv::Revision told_revision_ = 0;  // by the last Effects
+  kv::Revision told_revision_ = 0;  // The revision that was last reported in Effects::revision.
   kv::RecordId told_standby_;
 
   PendingProposals pending_;
-  std::vector<Ticket> just_proposed_;       // since the last output: their term is known with the next
-  core::Term applied_term_;                 // of the last entry applied
-  core::NodeId forwarded_to_;               // last
-  std::uint64_t connection_ = 0;            // grows with each new one to that member
-  std::uint64_t settled_connection_ = 0;    // what was lost with earlier ones has been proposed again
-  std::deque<Ticket> held_;                 // in order; proposed as soon as there is a leader
-  std::vector<Ticket> put_off_;             // the leader had no room: proposed again at the next tick
-  std::deque<AwaitedEntry> awaiting_disk_;  // leader: for the stage times
+  // The proposals that were passed to the Node since its last Output. Their term is recorded when the next Output is
+  // taken.
+  std::vector<Ticket> just_proposed_;
+  core::Term applied_term_;       // The term of the last applied entry.
+  core::NodeId forwarded_to_;     // The leader to which a proposal was last forwarded.
+  std::uint64_t connection_ = 0;  // A counter that increases with each new connection to `forwarded_to_`.
+  // Proposals that were lost on connections with a lower number than this have already been proposed again.
+  std::uint64_t settled_connection_ = 0;
+  // The proposals that wait for a leader, in arrival order. They are proposed as soon as one is known.
+  std::deque<Ticket> held_;
+  // The proposals that the leader refused as too_many_requests. They are retried at the next tick.
+  std::vector<Ticket> put_off_;
+  // The leader's own entries that wait for its disk and for a quorum. These two queues only serve to record StageTimes.
+  std::deque<AwaitedEntry> awaiting_disk_;
   std::deque<AwaitedEntry> awaiting_quorum_;
   std::uint64_t proposals_failed_ = 0;
   std::uint64_t applied_cost_of_others_ = 0;
 
   Ticket next_read_ticket_ = 1;
-  std::uint64_t next_read_tag_;  // never one of an earlier run: its answer may still be on its way (hazard S50)
-  std::vector<WaitingRead> waiting_reads_;  // for the next batch
-  std::deque<ReadBatch> batches_;           // under way, oldest first
-  base::Duration last_batch_time_{0};       // from its start to its answer
-  std::deque<ConfirmedReads> confirmed_;    // wait until the store has applied `index`
+  // The tag for the next ReadIndex request. Tags from before a restart are never reused, because their responses may
+  // still be in flight (hazard S50).
+  std::uint64_t next_read_tag_;
+  std::vector<WaitingRead> waiting_reads_;  // The reads that will form the next ReadIndex batch.
+  std::deque<ReadBatch> batches_;           // The ReadIndex batches in flight, oldest first.
+  base::Duration last_batch_time_{0};       // The time from the start of the last ReadIndex batch to its response.
+  std::deque<ConfirmedReads> confirmed_;  // The confirmed reads that wait until the store has applied their read index.
   std::size_t pending_reads_ = 0;
 
   std::uint64_t issued_token_ = 0;

@@ -6,14 +6,17 @@
 namespace whitewater::replica {
 namespace {
 
-// How many election time-outs a leader waits for progress before it resigns. After the maximum, the waiting writes have timed out.
+// The lower and upper bound, in election timeouts, on how long a leader waits for replication progress before it
+// resigns. By the upper bound, the waiting writes have timed out.
 constexpr std::size_t patience_min = 3;
 constexpr std::size_t patience_max = 7;
-// The leader waits one more election time-out for each this many uncommitted bytes, because the link may just be slow.
+// The leader waits one more election timeout for each multiple of this many uncommitted bytes, because the link may
+// just be slow.
 constexpr std::size_t bytes_per_timeout = 128UL << 10;
 
-// An election helps only if the other voters are a majority, their disks take entries, and one of them is fit to lead. Otherwise it
-// would only end the reads, and interrupt a snapshot that a follower needs.
+// Returns true if the other voters could make progress without this leader. They must form a majority whose disks
+// accept entries, and one of them must be fit to lead. Otherwise resigning would only stop reads, and interrupt any
+// snapshot that a follower is receiving.
 bool can_others_go_on(const core::Node& node, const SicknessFsm& sickness) {
   // A follower that started with a damaged store may not know the cluster's configuration. It then sends none of the health reports
   // (pulses) that is_writing() relies on. It still votes and appends entries, so it counts towards the majority.
@@ -36,7 +39,8 @@ base::Duration ReplicationWatch::patience(const core::Node& node) const {
 }
 
 bool ReplicationWatch::on_tick(base::Instant now, const core::Node& node, const SicknessFsm& sickness) {
-  // While this process stood still, it could not read the acknowledgements.
+  // Cap the elapsed time, so that a stall of this process does not count as a replication stall. The process could not
+  // read acknowledgements during that time.
   const base::Duration passed = std::min(now - std::exchange(last_tick_, now), election_timeout_ / 2);
   if (node.role() != core::Role::leader) return false;
   const core::Index replicated = node.replicated_index();

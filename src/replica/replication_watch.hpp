@@ -1,5 +1,6 @@
-// ReplicationWatch: finds a leader whose heartbeats arrive while its entries do not, as on a path with a wrong MTU. CheckQuorum
-// sees only the heartbeats, so such a leader would stay for ever and commit nothing (docs/decisions/0008). Pure; a part of the MemberFsm.
+// ReplicationWatch detects a leader whose heartbeats reach the followers while its entries do not, for example because
+// of a wrong MTU. CheckQuorum sees only the heartbeats, so such a leader would stay in office forever and commit
+// nothing (docs/decisions/0008). MemberFsm owns this object, and it does no I/O.
 #pragma once
 
 #include "core/node.hpp"
@@ -20,8 +21,11 @@ class ReplicationWatch {
   base::Duration election_timeout_;
   base::Instant last_tick_;
   core::Term term_;
-  core::Index replicated_;  // the most that a majority has held in this term; a new connection lowers the node's count
-  base::Duration stalled_{0};  // time without progress during which the others could have gone on without this leader
+  // The highest index that a majority has held in this term. It is tracked here because Node::replicated_index() drops
+  // when a follower reconnects.
+  core::Index replicated_;
+  // How long replication has made no progress while the other members could have continued without this leader.
+  base::Duration stalled_{0};
 };
 
 }  // namespace whitewater::replica

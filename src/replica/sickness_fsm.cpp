@@ -11,18 +11,22 @@ namespace {
 using base::Symptom;
 
 constexpr std::size_t samples_max = 16;
-// A member is late when so many of these pulses were. A throttled process answers some at once.
+// A peer counts as slow if at least this many of its last `samples_max` round trips were slow. The number is low
+// because a throttled process still answers some messages immediately.
 constexpr std::size_t late_samples_min = 6;
-// "Clearly worse" than the others.
+// A member's delay must exceed that of the other members by this factor to count as clearly worse.
 constexpr int worse_factor = 4;
-// Pulses leave twice in a heartbeat interval while something is suspicious, and else once in so many intervals.
+// Health reports (pulses) are normally sent once per this many heartbeat intervals. While something looks wrong, they
+// are sent twice per heartbeat interval.
 constexpr int calm_heartbeats = 5;
 constexpr int fresh_heartbeats = 4 * calm_heartbeats;
-// Rounds are sent only while this process runs, so its own pause makes no peer silent.
+// A peer counts as silent only after this many unanswered health reports. They are sent only while this process runs,
+// so a stall of this process does not make its peers look silent.
 constexpr std::uint64_t silent_rounds_min = 8;
-// A longer route becomes the usual one by a millisecond in a minute.
+// The baseline round-trip time to a peer rises by the elapsed time divided by this value, which is 1 ms per minute. So
+// a permanently longer route gradually becomes the baseline.
 constexpr int ageing_divisor = 60'000;
-// In election time-outs.
+// The following durations are multiples of the election timeout.
 constexpr int recovery_timeouts = 5;
 constexpr int hand_over_pause_timeouts_min = 10;
 constexpr int hand_over_pause_timeouts_max = 600;
@@ -51,7 +55,8 @@ void SicknessFsm::on_tick(base::Instant now, const core::Configuration& configur
 }
 
 base::Duration SicknessFsm::round_pause(const OwnState& own) const {
-  // Calm rounds at even intervals could always meet a throttled process while it runs.
+  // Vary the normal interval between pulses. At a fixed interval, they could always reach a throttled process during
+  // the time slices in which it runs.
   const base::Duration calm = calm_heartbeats * heartbeat_interval_ - static_cast<int>(round_ % 4) * margin();
   return is_suspicious(own) ? heartbeat_interval_ / 2 : calm;
 }
@@ -83,7 +88,8 @@ void SicknessFsm::on_message(base::Instant now, const core::Message& message) {
   if (found == peers_.end()) return;
   Peer& peer = found->second;
   if (pulse == nullptr) return on_answer(peer, std::get<core::PulseAnswer>(message.body).round);
-  // A member that has started again may run in another zone now.
+  // A lower round number means that the peer has restarted, possibly in another zone. So its baseline round-trip time
+  // is measured again.
   if (pulse->round < std::exchange(peer.last_round, pulse->round)) peer.usual = heartbeat_interval_;
   peer.pulse = *pulse;
   peer.heard = now;
@@ -91,7 +97,8 @@ void SicknessFsm::on_message(base::Instant now, const core::Message& message) {
 
 void SicknessFsm::on_answer(Peer& peer, std::uint64_t round) const {
   peer.unanswered_rounds = 0;
-  // A connection keeps the order, so earlier pulses without an answer were lost with a connection.
+  // A connection delivers messages in order. So earlier pulses that are still unanswered were lost with a broken
+  // connection, and do not count as slow.
   std::erase_if(peer.samples, [&](const Sample& sample) { return sample.round < round && !sample.round_trip; });
   const auto sample = std::ranges::find(peer.samples, round, &Sample::round);
   if (sample == peer.samples.end() || sample->round_trip) return;
@@ -110,7 +117,8 @@ void SicknessFsm::send_round(const OwnState& own) {
                           .is_busy = own.is_busy,
                           .is_in_preferred_zone = own.is_in_preferred_zone};
   for (auto& [id, peer] : peers_) {
-    // No distance explains more than a heartbeat interval: the manual asks for one of at least the round trip.
+    // Cap the baseline at the heartbeat interval, because the manual requires that interval to be at least the
+    // network's round-trip time.
     peer.usual = std::min(peer.usual + ageing, heartbeat_interval_);
     if (peer.unanswered_rounds++ == 0) peer.unanswered_since = now_;
     if (peer.samples.size() == samples_max) peer.samples.pop_front();
@@ -134,10 +142,12 @@ bool SicknessFsm::is_silent(const Peer& peer) const {
   return peer.unanswered_rounds >= silent_rounds_min && now_ - peer.unanswered_since >= election_timeout_;
 }
 
-// A member that is simply away keeps nobody busy.
+// Returns true if this member or a peer shows signs of trouble, in which case pulses are sent more often. A peer that
+// is simply down does not count.
 bool SicknessFsm::is_suspicious(const OwnState& own) const {
   const bool has_cause =
-      cause_ != Symptom::none && cause_ != Symptom::entries_lost;  // pulses tell nothing about the latter
+      // `entries_lost` is excluded because more frequent pulses would reveal nothing about it.
+      cause_ != Symptom::none && cause_ != Symptom::entries_lost;
   if (has_cause || std::max(own.write_age, own.lag) > heartbeat_interval_) return true;
   const auto is_there = [&](core::NodeId id) { return peers_.contains(id) && !is_silent(peers_.at(id)); };
   return std::ranges::any_of(peers_, [&](const auto& item) {
@@ -148,11 +158,13 @@ bool SicknessFsm::is_suspicious(const OwnState& own) const {
   });
 }
 
-// Those who answer clearly later than the peers with which this member is a majority.
+// Returns the peers whose round-trip delay is much longer than that of the fastest peers that form a majority with this
+// member.
 std::vector<core::NodeId> SicknessFsm::find_late(const core::Configuration& configuration) const {
   std::vector<core::NodeId> late;
   for (const auto& [id, peer] : peers_) {
-    // Work delays a member too, and the work would only move to another one.
+    // Allow a busy peer a longer delay. Its load explains the delay, and treating it as sick would only move the load
+    // to another member.
     const bool is_busy = peer.pulse && peer.pulse->is_busy;
     const base::Duration delay = delay_of(peer);
     if (delay <= std::max(is_busy ? heartbeat_interval_ : margin(), peer.usual / 2)) continue;
@@ -191,7 +203,8 @@ Symptom SicknessFsm::find_cause(const core::Configuration& configuration, const 
   return is_worst(own.lag, &core::Pulse::lag_ms) ? Symptom::behind : Symptom::none;
 }
 
-// This member finds `leader` late. That is this member's trouble if a majority follows that leader and does not.
+// Returns this member's symptom, given that `leader` responds slowly to it. If a majority follows that leader without
+// finding it slow, the problem is this member's link. Otherwise the result is `none`.
 Symptom SicknessFsm::judge_link_to_leader(const core::Configuration& configuration, core::NodeId leader) const {
   const auto is_content = [&](core::NodeId id) {
     if (id == self_ || id == leader) return id == leader;
@@ -202,8 +215,9 @@ Symptom SicknessFsm::judge_link_to_leader(const core::Configuration& configurati
   return is_silent(peers_.at(leader)) ? Symptom::cut_off : Symptom::slow_link;
 }
 
-// One long pause or one slow write is no sickness. A member that is late by its load is well as soon as its clients have left,
-// so it takes them back only after a while.
+// Updates `symptom_` from the currently observed `cause`, with a delay in both directions. A cause must persist, so
+// that one long pause or one slow write does not make the member sick. Some symptoms also outlast their cause, because
+// an overloaded member looks healthy as soon as its clients have left.
 void SicknessFsm::take_cause(Symptom cause) {
   if ((cause == Symptom::none) != (std::exchange(cause_, cause) == Symptom::none)) cause_changed_ = now_;
   const base::Duration lasted = now_ - cause_changed_;
@@ -211,7 +225,8 @@ void SicknessFsm::take_cause(Symptom cause) {
     if (!base::row_of(symptom_).lingers || lasted >= recovery_timeouts * election_timeout_) symptom_ = cause;
     return;
   }
-  // Silence has lasted for an election time-out already.
+  // A member that is cut off from the majority becomes sick without further delay, because its peers have already been
+  // silent for an election timeout.
   const bool is_alone = cause == Symptom::cut_off && late_.empty();
   if (is_alone || symptom_ != Symptom::none || cause == Symptom::entries_lost || lasted >= election_timeout_ * 3 / 2)
     symptom_ = cause;
@@ -270,7 +285,8 @@ std::vector<std::set<core::NodeId>> SicknessFsm::successors(base::Instant now) c
   return {preferred, healthy};
 }
 
-// Every member counts the hand-overs, so the pause grows also where the sickness follows the leadership.
+// Records a change of leader. If the old leader was slow, every member counts the change as a transfer for sickness. So
+// the backoff between such transfers grows even if each new leader becomes slow in turn.
 void SicknessFsm::note_leader(core::NodeId leader) {
   if (leader.is_zero() || leader == leader_) return;
   if (symptom_of(std::exchange(leader_, leader)) == Symptom::slow) on_hand_over(now_);

@@ -1,6 +1,8 @@
-// SicknessFsm: finds out whether this member is sick, and when a sick leader hands over (docs/decisions/0026). Members send
-// each other pulses. The answers measure the round trips, and each pulse tells whom its sender finds late. A member is
-// always judged against the others, so what slows all of them makes none sick. Pure; a part of the MemberFsm.
+// SicknessFsm decides whether this member is sick (slow or cut off), and when a sick leader transfers the leadership
+// (docs/decisions/0026). Members send each other periodic health reports, called pulses. The responses measure
+// round-trip times, and each pulse lists the peers that its sender finds slow. A member is always judged relative to
+// the others, so a problem that slows all members makes none of them sick. MemberFsm owns this object, and it does no
+// I/O.
 #pragma once
 
 #include <deque>
@@ -16,13 +18,15 @@
 
 namespace whitewater::replica {
 
-// What this member knows of itself.
+// The facts about this member from which the SicknessFsm judges its health.
 struct OwnState {
   core::NodeId leader;
-  bool has_caught_up = true;    // before that it serves no client, and has no symptom
-  base::Duration write_age{0};  // of the oldest write of the log in flight
-  base::Duration lag{0};        // as CatchUp has it
-  bool is_busy = false;         // the replica's thread works for much of the time
+  // True once the store has caught up after the start. Until then the member serves no clients and is never judged
+  // sick.
+  bool has_caught_up = true;
+  base::Duration write_age{0};  // The age of the oldest log write that is still in flight.
+  base::Duration lag{0};        // How long the store has been lagging behind the commit index, as measured by CatchUp.
+  bool is_busy = false;         // True if the replica's thread is working for much of the time.
   bool is_in_preferred_zone = false;
 };
 
@@ -31,35 +35,41 @@ class SicknessFsm {
   SicknessFsm(core::NodeId self, base::Duration heartbeat_interval, base::Duration election_timeout)
       : self_(self), heartbeat_interval_(heartbeat_interval), election_timeout_(election_timeout) {}
 
-  // Once in each heartbeat interval, and at next_round().
+  // Re-evaluates this member's health, and sends health reports (pulses) if they are due. Call it once per heartbeat
+  // interval, and at the time that next_round() returns.
   void on_tick(base::Instant now, const core::Configuration& configuration, const OwnState& own);
-  // A Pulse or a PulseAnswer.
+  // Handles a message from a peer, which must be a Pulse or a PulseAnswer.
   void on_message(base::Instant now, const core::Message& message);
-  // There is evidence that this member's process has ended, so its last pulse counts no more.
+  // Discards the last health report of `member`, because there is evidence that its process has exited.
   void on_peer_gone(core::NodeId member);
-  // This leader has resigned because its entries did not arrive. Nothing shows when they would again, so the symptom lasts for a
-  // time, which doubles if that happens again soon.
+  // Reports that this member has resigned as leader because its entries did not reach the followers. There is no way to
+  // detect when that is fixed, so the member counts as sick for a fixed time. That time doubles if the problem recurs
+  // soon.
   void on_resigned(base::Instant now);
-  // While a member of an earlier version is there, nobody is judged.
+  // Suspends sickness detection and clears its state. It is called while any member runs a version that sends no health
+  // reports.
   void stop();
 
-  // When the next pulses are due. None while nobody is judged.
+  // Returns when the next health reports (pulses) are due, or nullopt if there are no peers to monitor.
   [[nodiscard]] std::optional<base::Instant> next_round() const {
     return peers_.empty() ? std::nullopt : std::optional(round_sent_ + round_pause_);
   }
   [[nodiscard]] std::vector<core::Message> take_messages() { return std::exchange(messages_, {}); }
-  // Whom this leader is to hand over to now, the better choice first. Empty: it leads on.
+  // Returns the sets of members to which this sick leader should transfer the leadership now, with the preferred set
+  // first. The result is empty if no transfer is due.
   [[nodiscard]] std::vector<std::set<core::NodeId>> successors(base::Instant now) const;
-  // A sick leader has begun to hand over. The next one has to wait.
+  // Records that a sick leader has started a leadership transfer. The next such transfer must wait for a backoff
+  // period.
   void on_hand_over(base::Instant now);
 
   [[nodiscard]] base::Symptom symptom() const { return symptom_; }
-  // As that member has last said, unless it has been silent since.
+  // Returns the symptom that `member` last reported, or `none` if its last report is too old.
   [[nodiscard]] base::Symptom symptom_of(core::NodeId member) const;
   [[nodiscard]] std::set<core::NodeId> sick_peers() const;
-  // The other members that answer and have no symptom.
+  // Returns the number of other members that respond and report no symptom.
   [[nodiscard]] std::size_t healthy_peers() const;
-  // By that member's last pulse: no write of its log has waited for long; it has applied what it knows to be committed.
+  // Both functions judge `member` by its last health report. is_writing() returns true if none of its log writes has
+  // been pending for long. is_up_to_date() returns true if its store does not lag far behind the commit index.
   [[nodiscard]] bool is_writing(core::NodeId member) const { return is_short(member, &core::Pulse::write_age_ms); }
   [[nodiscard]] bool is_up_to_date(core::NodeId member) const { return is_short(member, &core::Pulse::lag_ms); }
 
@@ -71,19 +81,20 @@ class SicknessFsm {
   };
   struct Peer {
     std::deque<Sample> samples{};
-    base::Duration usual{0};  // the round trip that the distance explains
+    base::Duration usual{0};  // The baseline round-trip time to this peer, which is attributed to network distance.
     std::uint64_t unanswered_rounds = 0;
     base::Instant unanswered_since{};
-    std::optional<core::Pulse> pulse{};  // its newest, while that is fresh
+    std::optional<core::Pulse> pulse{};  // The peer's newest health report. It is cleared when it gets too old.
     base::Instant heard{};
-    std::uint64_t last_round = 0;  // of its own pulses
+    std::uint64_t last_round = 0;  // The round number of the last Pulse that was received from this peer.
   };
 
   void follow(const core::Configuration& configuration);
   void on_answer(Peer& peer, std::uint64_t round) const;
   void send_round(const OwnState& own);
   [[nodiscard]] base::Duration margin() const { return heartbeat_interval_ / 4; }
-  // What the pulse has taken so far beyond the usual round trip.
+  // Returns by how much the round trip of `sample` exceeds the peer's baseline. An unanswered sample counts with its
+  // age so far.
   [[nodiscard]] base::Duration delay_of(const Peer& peer, const Sample& sample) const;
   [[nodiscard]] base::Duration delay_of(const Peer& peer) const;
   [[nodiscard]] bool is_short(core::NodeId member, std::uint32_t core::Pulse::* time_ms) const;
@@ -93,7 +104,7 @@ class SicknessFsm {
   [[nodiscard]] std::vector<core::NodeId> find_late(const core::Configuration& configuration) const;
   [[nodiscard]] base::Symptom find_cause(const core::Configuration& configuration, const OwnState& own) const;
   [[nodiscard]] base::Symptom judge_link_to_leader(const core::Configuration& configuration, core::NodeId leader) const;
-  // A majority without this member has sent pulses of which `holds` is true.
+  // Returns true if `holds` is true for the latest health reports of a majority that does not include this member.
   template <class Predicate>
   [[nodiscard]] bool does_majority_say(const core::Configuration& configuration, Predicate holds) const;
   void take_cause(base::Symptom cause);
@@ -111,10 +122,11 @@ class SicknessFsm {
   std::vector<core::Message> messages_;
 
   base::Symptom symptom_ = base::Symptom::none;
-  base::Symptom cause_ = base::Symptom::none;  // at the last tick
-  base::Instant cause_changed_;                // between none and any
+  // The problem that was observed at the last tick. It becomes `symptom_` once it has lasted long enough.
+  base::Symptom cause_ = base::Symptom::none;
+  base::Instant cause_changed_;  // The time at which `cause_` last changed from `none` to a problem, or back.
 
-  core::NodeId leader_;  // the last that was known
+  core::NodeId leader_;  // The last known leader. It keeps its value while there is no leader.
   base::Instant next_hand_over_;
   base::Duration hand_over_pause_{0};
 

@@ -1,5 +1,6 @@
-// How a leader keeps its log from moving on before a member has received its snapshot: the snapshot is sent faster as the
-// log fills, and the log may grow beyond its budget. docs/decisions/0007 has the reasons. Pure.
+// Keeps a leader from discarding the log entries that a member needs after the snapshot it is receiving. The snapshot
+// is sent faster as the log fills, and the log may grow beyond its size budget. docs/decisions/0007 gives the reasons.
+// These functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -8,22 +9,23 @@ namespace whitewater::replica {
 
 struct SnapshotRace {
   std::uint64_t sent_bytes = 0;
-  std::uint64_t total_bytes = 0;   // an estimate
-  std::uint64_t logged_bytes = 0;  // since the snapshot was opened
+  std::uint64_t total_bytes = 0;   // The estimated total size of the snapshot.
+  std::uint64_t logged_bytes = 0;  // The number of bytes that were appended to the log since the snapshot was opened.
   std::uint64_t log_budget_bytes = 0;
 };
-// True if the snapshot has to be sent faster than its configured rate. It is to be complete when half of the log's room
-// is used, so that the other half remains for the time in which the member installs it and catches up.
+// Returns true if the snapshot must be sent faster than its configured rate. The transfer should finish by the time new
+// entries fill half of the log space that is kept for the receiver. The other half is for the time in which the
+// receiver installs the snapshot and catches up.
 [[nodiscard]] bool is_snapshot_late(const SnapshotRace& race);
 
 struct LogSpace {
-  std::uint64_t log_bytes = 0;  // of all its files
+  std::uint64_t log_bytes = 0;  // The total size of the log's files.
   std::uint64_t log_budget_bytes = 0;
-  std::uint64_t store_bytes = 0;  // of its records, as a snapshot holds them
+  std::uint64_t store_bytes = 0;  // The total size of the store's records, as they would appear in a snapshot.
   std::uint64_t volume_free_bytes = 0;
   std::uint64_t volume_total_bytes = 0;
 };
-// How far the log may exceed its budget for a member that is catching up.
+// Returns by how many bytes the log may exceed its size budget to keep entries for a member that is catching up.
 [[nodiscard]] std::uint64_t log_overflow_bytes(const LogSpace& space);
 
 }  // namespace whitewater::replica

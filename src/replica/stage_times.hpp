@@ -1,4 +1,4 @@
-// StageTimes: the way of one write through the replica, for the metrics. Plain data.
+// StageTimes records the progress of one write through the replica, for the latency metrics. It is plain data.
 #pragma once
 
 #include <optional>
@@ -7,14 +7,15 @@
 
 namespace whitewater::replica {
 
-// When a request passed each stage, on this member's clock. A stage that this member did not see (the leader's disk,
-// for a request that it forwarded) stays empty.
+// The times at which a request passed each stage, by this member's clock. A stage that this member did not observe
+// stays empty, such as the leader's log write for a forwarded request.
 struct StageTimes {
-  base::Instant accepted;                      // the request was read from the client
-  base::Instant proposed;                      // handed to the Raft core, or forwarded
-  std::optional<base::Instant> log_written{};  // durable in the own log
-  std::optional<base::Instant> replicated;     // acknowledged by enough others for a quorum with this member
-  std::optional<base::Instant> committed;      // known to be committed
+  base::Instant accepted;  // When the request was read from the client.
+  base::Instant proposed;  // When the request was handed to the Raft core, or forwarded to the leader.
+  std::optional<base::Instant> log_written{};  // When the entry became durable in this member's log.
+  // When enough followers had acknowledged the entry to form a quorum with this member.
+  std::optional<base::Instant> replicated;
+  std::optional<base::Instant> committed;  // When this member knew the entry to be committed.
 };
 
 }  // namespace whitewater::replica

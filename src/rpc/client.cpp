@@ -12,9 +12,12 @@ namespace {
 
 using base::Errc;
 
-constexpr base::Duration dial_timeout = base::milliseconds(1500);  // for each address
-constexpr base::Duration idle_time_max = base::seconds(5);         // half of what the other side waits
-constexpr base::Duration connection_age_max = base::seconds(60);   // a handshake checks the certificates' dates again
+// The timeout for connecting to each of a peer's addresses.
+constexpr base::Duration dial_timeout = base::milliseconds(1500);
+// An idle connection is not reused after this time, which is half of the peer's idle timeout.
+constexpr base::Duration idle_time_max = base::seconds(5);
+// A connection is not reused after this age, so that a new handshake checks the certificates' validity dates again.
+constexpr base::Duration connection_age_max = base::seconds(60);
 // If a call fails after waiting at least `silence_min` on an open connection, the path may drop large packets. Calls to that
 // member then use small TCP segments for `small_segments_time`.
 constexpr base::Duration silence_min = base::seconds(1);
@@ -24,10 +27,11 @@ constexpr base::Duration retry_pause = base::milliseconds(50);
 struct Framing {
   net::FrameType type;
   std::size_t answer_bytes_max;
-  std::uint16_t kept_since;  // the first peer protocol that leaves the connection open after the answer
+  std::uint16_t kept_since;  // The first peer protocol version in which the connection stays open after the response.
 };
 
-// A repair's answer carries entries or records, which need a larger frame.
+// Returns the frame type and limits for an RPC kind. Repair responses carry log entries or store records, so they need
+// a larger frame.
 Framing framing_of(Kind kind) {
   if (kind == repair) return {net::FrameType::repair, net::frame_payload_bytes_max, repair.protocol};
   return {net::FrameType::bootstrap, net::bootstrap_payload_bytes_max, net::protocol_version_kept_calls};
@@ -35,7 +39,8 @@ Framing framing_of(Kind kind) {
 
 bool may_keep(Kind kind, std::uint16_t protocol) { return protocol >= framing_of(kind).kept_since; }
 
-// Nothing arrives on an idle connection but its end.
+// Returns true if the peer has closed this idle connection. A peer sends no data on an idle connection, so anything
+// readable means that it is unusable.
 bool has_ended(net::FrameStream& stream) {
   char byte = 0;
   return ::recv(stream.socket().native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) >= 0 || errno != EAGAIN;
@@ -119,7 +124,7 @@ net::Awaitable<Answer> Client::call(Kind kind, core::Member member, std::string 
   }
   Answer answer = Errc::cancelled;
   {
-    // The time-out is recorded in a scope guard, because a caller with its own deadline cancels this coroutine, and the
+    // The timeout is recorded in a scope guard, because a caller with its own deadline cancels this coroutine, and the
     // co_await below then throws.
     const boost::scope::scope_exit note_silence([&, began = net::now()] {
       if (!answer && connection.dialed.stream && net::now() - began >= silence_min) timed_out_[member.id] = net::now();
@@ -128,7 +133,8 @@ net::Awaitable<Answer> Client::call(Kind kind, core::Member member, std::string 
   }
   connection.used_at = net::now();
   if (!answer) {
-    // The member may have moved without closing its connections, and each of them would cost another time-out.
+    // Drop all idle connections to this member. It may have moved without closing them, and each one would cost another
+    // timeout.
     std::erase_if(idle_, [&](const Connection& one) { return one.hello.receiver == member.id; });
   } else if (may_keep(kind, connection.dialed.peer.version)) {
     idle_.push_front(std::move(connection));

@@ -1,8 +1,10 @@
-// Client: calls one member, the leader, or all members. A TLS handshake costs far more than a call, so connections are kept
-// where the other side allows it. Each connection carries one call at a time. Owned by the server; the replica's thread.
+// Client sends RPCs to one member, to the leader, or to all members. A TLS handshake costs far more than an RPC, so
+// connections are reused if the peer's version allows it. Each connection carries one RPC at a time. The server owns
+// the Client and uses it on the replica's thread.
 //
-// A request is sent at most once: after a failure its handler may or may not have run. Every wait has a time-out.
-// Errors: unsupported_version if the member does not know the kind, a refusal of the handshake, or those of the network.
+// A request is sent at most once. After a failure, its handler may or may not have run. Every wait has a timeout. An
+// RPC fails with unsupported_version if the peer does not know its kind, with the reason for a refused handshake, or
+// with a network error.
 #pragma once
 
 #include <functional>
@@ -21,16 +23,18 @@ namespace whitewater::rpc {
 
 using Answer = base::Result<std::string>;
 
-// Of one kind to one member; further calls queue. It keeps a flood of clients from using up that member's peer connections.
+// The limit on concurrent RPCs of one kind to one member. Further RPCs wait in a queue. This keeps a flood of client
+// requests from using up that member's peer connections.
 inline constexpr std::size_t calls_in_flight_max = 16;
 
-// What the client needs to know of this process and of its peers.
+// The interface through which the RPC client gets this process's identity, and its peers' addresses and protocol
+// versions.
 class Directory {
  public:
   virtual ~Directory() = default;
   [[nodiscard]] virtual net::LocalIdentity identity() const = 0;
   [[nodiscard]] virtual net::PeerGate* gate() const = 0;
-  // The peer protocol of the Raft link to this member; 0 while that link is down.
+  // Returns the peer protocol version of the Raft link to `member`, or 0 while that link is down.
   [[nodiscard]] virtual std::uint16_t protocol_of(base::NodeId member) const = 0;
   virtual net::Awaitable<base::Result<std::vector<net::Endpoint>>> resolve(core::Member member) = 0;
   virtual void on_dialed(const net::PeerInfo& peer) = 0;
@@ -41,30 +45,35 @@ class Client {
   using Answers = std::vector<std::pair<core::Member, Answer>>;
   static constexpr base::Duration call_time_max = base::seconds(30);
 
-  // Both outlive it. `own` answers when this member is the leader.
+  // `directory` and `own` must outlive the Client. `own` handles requests to the leader when this member is the leader.
   Client(Directory& directory, const Dispatcher& own) : directory_(directory), own_(own) {}
 
-  // An empty request only checks that the member knows the kind. `limit` leaves out the name's resolution: without DNS
-  // the last known address comes only after the resolver's time-out.
+  // Sends `request` to `member` and returns the response. An empty request only checks that the member supports `kind`.
+  // The timeout `limit` excludes name resolution, because if DNS is down, the last known address is used only after the
+  // resolver has timed out.
   net::Awaitable<Answer> call(Kind kind, core::Member member, std::string request,
                               base::Duration limit = call_time_max);
-  // Calls the leader, which may be this member; no_leader if there is none. Calls again while `should_retry`, until `give_up`.
+  // Sends `request` to the leader, which may be this member. Fails with no_leader if none is known. It retries while
+  // `should_retry` returns true for the result, until the deadline `give_up`.
   net::Awaitable<Answer> call_leader(Kind kind, const core::Node* node, std::string request, base::Instant give_up = {},
                                      bool (*should_retry)(const Answer&) = nullptr);
-  // Calls all other members of the configuration at once. One without a Raft link fails at once, with connection_lost.
+  // Sends `request` to all other members of the configuration concurrently. For a member without a Raft link, the
+  // result is connection_lost without any waiting.
   net::Awaitable<Answers> call_all(Kind kind, const core::Node* node, std::string request,
                                    base::Duration limit = call_time_max);
-  // Calls a process that is no member yet, on a connection of its own. A zero `receiver` stands for any.
+  // Sends `request` over a new connection to a process that is not a member yet. If `receiver` is zero, any process at
+  // `endpoints` is accepted.
   net::Awaitable<Answer> call_at(Kind kind, std::vector<net::Endpoint> endpoints, base::NodeId receiver,
                                  std::string request);
 
  private:
   struct Connection {
-    net::Hello hello;  // the other side judges every call by it
+    // The handshake message of this connection. The peer authorizes every request on the connection by it.
+    net::Hello hello;
     std::vector<net::Endpoint> endpoints{};
     net::Segments segments = net::Segments::usual;
     net::SharedContext tls{};
-    net::DialedPeer dialed{};  // has no stream before the first call
+    net::DialedPeer dialed{};  // The open connection to the peer. Its stream is null until the first request dials it.
     base::Instant opened_at{};
     base::Instant used_at{};
   };
@@ -76,10 +85,11 @@ class Client {
 
   Directory& directory_;
   const Dispatcher& own_;
-  std::list<Connection> idle_;  // the most recently used first
-  // The members to which a call has timed out on an open connection, and when. Their path may drop large packets.
+  std::list<Connection> idle_;  // The idle connections that can be reused, with the most recently used first.
+  // The members to which a request has recently timed out on an open connection, with the time of the failure. The
+  // network path to them may drop large packets.
   std::map<base::NodeId, base::Instant> timed_out_;
-  // The calls in flight and then those that wait, by member and kind.
+  // One queue of requests for each member and RPC kind. The requests in flight come first, followed by those that wait.
   std::map<std::pair<base::NodeId, std::uint8_t>, std::list<net::Event>> queues_;
 };
 

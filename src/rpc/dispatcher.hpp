@@ -1,5 +1,5 @@
-// Dispatcher: the receiving side of the calls between members. It checks who may ask, and runs the kind's handler.
-// Owned by the server; the replica's thread.
+// Dispatcher is the receiving side of the RPCs between members. It checks that the sender is authorized, and runs the
+// handler for the request's kind. The server owns it and uses it on the replica's thread.
 #pragma once
 
 #include <functional>
@@ -14,17 +14,20 @@ namespace whitewater::rpc {
 
 struct Request {
   base::NodeId from;
-  std::string bytes;  // with their head
+  std::string bytes;  // The encoded request, including its two-byte header (Kind::head()).
 };
 
 class Dispatcher {
  public:
-  // Returns the answer with its head. An empty answer closes the connection, so the caller gets connection_lost.
+  // A handler returns the encoded response, including its header. An empty response closes the connection, so the
+  // sender gets connection_lost.
   using Handler = std::function<net::Awaitable<std::string>(Request)>;
 
-  // Once for each kind. `refusal` is the answer to a caller that may not ask.
+  // Registers the handler for `kind`, which may be done only once per kind. `refusal` is the response to a sender that
+  // is not authorized.
   void serve(Kind kind, Handler handler, std::string refusal = {});
-  // `caller` is the most that the sender is known to be. A number without a handler gets an empty answer.
+  // Runs the handler for the RPC kind with this `number` and returns its response. `caller` is the highest
+  // authorization level that the sender has proved. The response is empty if the number has no handler.
   [[nodiscard]] net::Awaitable<std::string> answer(std::uint8_t number, Caller caller, Request request) const;
 
  private:
