@@ -40,11 +40,10 @@ struct Testimony {
   // The newest committed entry that the sender knows the receiver to have acknowledged. Its index is 0 if the sender
   // knows of none.
   EntryId acknowledged;
-  EntryId last{};  // The last entry of the sender's log. Its index is 0 if the sender did not report it.
-  bool is_log_empty =
-      // True if `last` is zero because the sender's log is empty, and not because the sender omitted it. The receiver
-      // infers this flag; it is not sent.
-      false;
+  // The last entry of the sender's log. Its index is 0 if the log is empty or the sender did not report it.
+  // `is_log_empty` is true only in the first case. The receiver infers that flag; it is not sent.
+  EntryId last{};
+  bool is_log_empty = false;
   Lineage lineage{};  // A summary of the terms in the sender's log. It has no spans if the sender did not report it.
   bool operator==(const Testimony&) const = default;
 };

@@ -236,8 +236,8 @@ class Node {
   // Sets whether this member keeps using a damaged store because it holds the cluster's only copy (holds_only_copy()).
   // No member can be added while it does.
   void set_lone_damage(bool is_damaged) { has_lone_damage_ = is_damaged; }
-  // Returns true if the log contains the given committed entry's position and every entry after it, so that a store at
-  // that entry can catch up from the log.
+  // Returns true if the log matches the committed entry with this index and term, and still holds every entry after it.
+  // A store that ends at that entry can then catch up from the log.
   [[nodiscard]] bool can_apply_behind(Index index, Term term) const;
   // Resumes applying entries on a repaired store that ends at `point`. It is like install_snapshot(), but the store may
   // come from any member. Call it only if can_apply_behind() or needs_snapshot() returns true.

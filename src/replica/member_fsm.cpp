@@ -309,8 +309,9 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
   const LogPressure pressure = pressure_of(log);
   const bool is_behind = replica_.store().durable_applied_index() < replica_.store().applied_index();
   const bool is_log_long = log.segments - log.segments_free > flush_above_segments || pressure != LogPressure::low;
-  // Flush soon after the command that closes the cluster to unauthenticated peers is applied. The store on disk must
-  // record it, because that decides whether an earlier version may start on this data.
+  // Flush soon after applying a kv::ClosePeers command, which sets whether members refuse plaintext connections from
+  // each other. The store on disk must record that setting, because it decides whether an earlier version may start on
+  // this data.
   const bool lacks_closure = replica_.store().durable_applied_index() < replica_.store().closure_index();
   const bool wants_flush = is_log_long || lacks_closure || log.damaged_upto > released_;
   if (is_behind && wants_flush && volume.free_bytes >= flush_bytes_min) {

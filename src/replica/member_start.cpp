@@ -16,7 +16,8 @@ core::NodeStart node_start(log::RecoveredLog& recovered, StoredState stored, bas
   start.applied = stored.applied;
   start.configuration = std::move(stored.configuration);
   start.rng_seed = rng.next();
-  // After a start the first campaign may begin before an election time-out: its pre-vote disturbs no live leader.
+  // After a start, the first campaign may begin before a full election timeout has passed. That is harmless, because a
+  // pre-vote does not disturb a live leader.
   const auto half_timeout_ns = static_cast<std::uint64_t>(election_timeout.count()) / 2;
   start.first_election_delay = base::Duration(rng.in_range(half_timeout_ns / 3, half_timeout_ns));
   start.acknowledged = std::move(stored.acknowledged);

@@ -142,12 +142,11 @@ bool SicknessFsm::is_silent(const Peer& peer) const {
   return peer.unanswered_rounds >= silent_rounds_min && now_ - peer.unanswered_since >= election_timeout_;
 }
 
-// Returns true if this member or a peer shows signs of trouble, in which case pulses are sent more often. A peer that
-// is simply down does not count.
+// Returns true if this member or a peer shows signs of trouble, in which case health reports (pulses) are sent more
+// often. A peer that is simply down does not count. Neither does the symptom `entries_lost`, because more frequent
+// pulses would reveal nothing about it.
 bool SicknessFsm::is_suspicious(const OwnState& own) const {
-  const bool has_cause =
-      // `entries_lost` is excluded because more frequent pulses would reveal nothing about it.
-      cause_ != Symptom::none && cause_ != Symptom::entries_lost;
+  const bool has_cause = cause_ != Symptom::none && cause_ != Symptom::entries_lost;
   if (has_cause || std::max(own.write_age, own.lag) > heartbeat_interval_) return true;
   const auto is_there = [&](core::NodeId id) { return peers_.contains(id) && !is_silent(peers_.at(id)); };
   return std::ranges::any_of(peers_, [&](const auto& item) {
