@@ -9,7 +9,8 @@ namespace {
 
 constexpr std::int64_t page_keys_max = 500;
 constexpr std::size_t page_bytes_max = 1UL << 20;
-// That the source may have more. Beyond them the page ends early.
+// The number of keys that a page requests from the source in addition to the standby's own count. If the source has
+// even more keys in the range, the page ends early.
 constexpr std::int64_t spare_keys = 16;
 constexpr std::size_t difference_key_bytes_max = 200;
 

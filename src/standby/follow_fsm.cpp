@@ -10,10 +10,12 @@
 namespace whitewater::standby {
 namespace {
 
-// Of the revision at which a watch begins.
+// The watch repeats the revision at which it starts. At least this many of that revision's last changes are compared
+// with the store.
 constexpr std::ptrdiff_t compared_changes_min = 128;
 
-// etcd lets a transaction delete all keys from one on, and put one of them again.
+// Returns whether the changes of one revision touch a key twice. This happens because etcd lets a transaction delete
+// all keys from a given key onward and then put one of them again.
 bool changes_a_key_twice(const std::vector<kv::Change>& changes) {
   std::set<std::string_view> keys;
   return changes.size() > 1 &&
@@ -51,7 +53,9 @@ boost::system::result<Commands, Loss> FollowFsm::on_changes(const kv::Store& sto
   return std::exchange(commands_, {});
 }
 
-// A deletion of a range may have any size, so its load begins before its end. Puts wait, because their leases come first.
+// Adds a change to the revision that is being received. A range deletion can have any size, so its parts become
+// commands before the revision is complete. A revision with puts is held back until it is complete, because its leases
+// must be proposed first.
 void FollowFsm::add(const kv::Store& store, kv::Change change) {
   std::vector<kv::Change>& changes = open_->changes;
   open_->size_bytes += kv::step_bytes(change);
@@ -65,7 +69,8 @@ void FollowFsm::add(const kv::Store& store, kv::Change change) {
   }
 }
 
-// Clients wait meanwhile, because the store shows each part at once.
+// Turns the pending changes of the revision into the steps of a multi-entry load. Clients wait until the load ends,
+// because each part becomes visible in the store as soon as it is applied.
 void FollowFsm::load_in_parts(const kv::Store& store) {
   if (!open_->load) {
     commands_.push_back(kv::encode_step(kv::BeginLoad{store.standby().source, open_->revision}));
@@ -76,7 +81,9 @@ void FollowFsm::load_in_parts(const kv::Store& store) {
   open_->changes.clear();
 }
 
-// The store judges each change of a MirrorRevision by the keys before the revision, so a key that changes twice is loaded.
+// Completes the revision that is being received. The store validates each change of a MirrorRevision against the keys
+// as they were before the revision. A revision that changes a key twice is therefore written as a multi-entry load
+// instead.
 std::optional<Loss> FollowFsm::end_revision(const kv::Store& store) {
   if (is_repeat()) {
     if (!has_same_changes(store))
@@ -98,7 +105,8 @@ std::optional<Loss> FollowFsm::end_revision(const kv::Store& store) {
   return std::nullopt;
 }
 
-// Only the last change of a key shows in the store.
+// Returns whether the store agrees with the source's changes at the watch's first revision. Only the last change of
+// each key is compared, because the store shows no earlier one.
 bool FollowFsm::has_same_changes(const kv::Store& store) const {
   std::set<std::string_view> keys;
   return std::all_of(open_->changes.rbegin(), open_->changes.rend(), [&](const kv::Change& change) {
@@ -110,7 +118,8 @@ bool FollowFsm::has_same_changes(const kv::Store& store) const {
   });
 }
 
-// Asking the source for the TTL would hold every later revision up. The next poll does that.
+// Adds commands that create the leases which this revision uses and the store lacks. They are created without a TTL,
+// because asking the source for it would delay every later revision. The next poll of the source fills in the TTL.
 void FollowFsm::announce_leases(const kv::Store& store) {
   kv::MirrorTables leases;
   for (const kv::Change& change : open_->changes) {

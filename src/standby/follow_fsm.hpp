@@ -1,5 +1,9 @@
-// FollowFsm: turns one watch of all the source's keys into commands: one entry for each revision. The watch begins at the
-// store's own revision, so that the source must show the same change there. Pure; lives as long as its watch.
+// FollowFsm turns the events of one watch of all the source's keys into commands, with one log entry for each revision.
+// The watch starts at the store's current revision, so the source must first show the same changes that the store has
+// at that revision.
+//
+// The watch requests no fragments from the source, because etcd's fragmenting takes time quadratic in the number of
+// events. SourceWatch splits the responses instead. A FollowFsm does no I/O, and lives as long as its watch.
 #pragma once
 
 #include <map>
@@ -11,17 +15,20 @@
 
 namespace whitewater::standby {
 
-// The watch cannot be trusted any more, and only a snapshot tells what is missing.
+// Reports that the watch of the source can no longer be trusted. The standby must load a snapshot to find out which
+// changes it is missing.
 struct Loss {
   std::string reason;
 };
 [[nodiscard]] Loss overtaken_by_compaction(kv::Revision compacted, kv::Revision reached);
-// The store has refused the next revision with contradicts_keys.
+// Returns the Loss for the case that the store has refused the revision after `reached` with the error
+// contradicts_keys.
 [[nodiscard]] Loss contradiction_after(kv::Revision reached);
 
 class FollowFsm {
  public:
-  // Nothing that was proposed before is still on its way to the store. A revision over `entry_bytes_max` is loaded in parts.
+  // Requires that no earlier proposal is still waiting to be applied to the store. A revision that is larger than
+  // `entry_bytes_max` is split over several log entries.
   explicit FollowFsm(const kv::Store& store, std::size_t entry_bytes_max = kv::ordinary_command_bytes_max - 64)
       : first_(store.current_revision()), last_(first_), entry_bytes_max_(entry_bytes_max) {}
   FollowFsm(const FollowFsm&) = delete;
@@ -29,15 +36,16 @@ class FollowFsm {
 
   [[nodiscard]] kv::Revision watch_from() const { return first_; }
   [[nodiscard]] kv::Revision reached() const { return last_; }
-  // The events of one response, or of a part of it. After a fragment, its last revision may go on. The commands are proposed in their order.
+  // Takes the events of one watch response, or of a part of one, and returns the commands to propose, in order. If
+  // `is_fragment` is true, the next call may bring more events of the last revision.
   [[nodiscard]] boost::system::result<Commands, Loss> on_changes(const kv::Store& store,
                                                                  std::vector<kv::Change> changes, bool is_fragment);
 
  private:
-  // The changes of a revision that may go on.
+  // The revision that is being received. More of its changes may still arrive.
   struct Open {
     kv::Revision revision = 0;
-    std::vector<kv::Change> changes{};  // that are in no command yet
+    std::vector<kv::Change> changes{};  // The changes that have not been put into a command yet.
     std::size_t size_bytes = 0;
     bool has_puts = false;
     std::uint32_t loaded_count = 0;
@@ -52,11 +60,13 @@ class FollowFsm {
   void announce_leases(const kv::Store& store);
 
   kv::Revision first_;
-  kv::Revision last_;  // that has become a command
+  kv::Revision last_;  // The last revision that has been turned into commands.
   std::size_t entry_bytes_max_;
   std::optional<Open> open_;
-  Commands commands_;                              // of the present call
-  std::map<kv::LeaseId, kv::Revision> announced_;  // leases that are in the store once it has reached that revision
+  Commands commands_;  // The commands that the current call of on_changes() has produced.
+  // The leases for which a command has been produced but may not be applied yet. Each maps to the revision by which the
+  // store will contain the lease.
+  std::map<kv::LeaseId, kv::Revision> announced_;
 };
 
 }  // namespace whitewater::standby

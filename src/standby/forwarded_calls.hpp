@@ -1,4 +1,5 @@
-// Which calls the members of a standby have passed on to the source. Whatever else happens there is another client's. Pure.
+// Records which requests the members of a standby have forwarded to the source. Any other activity at the source comes
+// from a client that still uses the source directly. The code does no I/O.
 #pragma once
 
 #include <deque>
@@ -9,7 +10,8 @@
 
 namespace whitewater::standby {
 
-// What the leader asks every member. The limits keep it within a message between members.
+// The request by which the leader asks every member whether it has forwarded the writes of some revisions, and the
+// renewals of some leases. The limits keep it small enough for one message between members.
 struct ForwardedQuestion {
   static constexpr std::size_t revisions_max = 100'000;
   static constexpr std::size_t leases_max = 4096;
@@ -18,19 +20,20 @@ struct ForwardedQuestion {
   std::size_t revision_count = 0;
   std::vector<kv::LeaseId> leases{};
 };
-// In the order of the question.
+// A member's response to a ForwardedQuestion. It has one element for each revision and each lease, in the order of the
+// request.
 struct ForwardedAnswer {
   std::vector<bool> revisions{};
   std::vector<std::optional<base::Duration>> renewed_ago{};
 };
 
-// What one member has forwarded lately.
+// The writes and lease renewals that one member has recently forwarded to the source.
 class ForwardedCalls {
  public:
   static constexpr base::Duration memory = base::seconds(60);
 
   void on_write(base::Instant now, kv::Revision revision);
-  // A grant is a renewal too.
+  // Records a forwarded renewal. The grant of a lease counts as a renewal too.
   void on_renewal(base::Instant now, kv::LeaseId lease) { renewals_[lease] = now; }
   void forget_ended_leases(base::Instant now, const kv::Store& store);
   [[nodiscard]] ForwardedAnswer answer(base::Instant now, const ForwardedQuestion& question) const;
@@ -39,7 +42,9 @@ class ForwardedCalls {
   struct Write {
     base::Instant at;
     kv::Revision revision = 0;
-    kv::Revision highest = 0;  // of this write and all earlier ones: the source's answers come in any order
+    // The highest revision of this write and all earlier ones. It can exceed `revision`, because the source's responses
+    // arrive in any order.
+    kv::Revision highest = 0;
   };
 
   std::deque<Write> writes_;

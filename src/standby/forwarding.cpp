@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t lag_samples_max = 4096;
 constexpr base::Duration stale_after = base::seconds(5);
 
-// Clients know this error as one after which nothing has happened.
+// Returns etcd's "no leader" error, because clients know that a request which fails with it has had no effect.
 api::Status refuse_for_now(std::string reason) {
   api::Status refusal = api::to_status(api::Error::no_leader);
   refusal.reason = std::move(reason);
@@ -27,7 +27,7 @@ bool has_changed_keys(const kv::ResponseOp& response) {
 
 }  // namespace
 
-// Renewals pass the fence, so a promotion does not hold them.
+// A fenced source still accepts lease renewals, so they are forwarded without waiting during a promotion.
 Route route_of(const kv::StandbyState& state, ClientCall call) {
   using enum kv::StandbyPhase;
   if (state.phase >= forced) return Route::own_cluster;
@@ -53,13 +53,15 @@ api::Status refusal_of(const kv::StandbyState& state, ClientCall call) {
   return refuse_for_now("this standby cannot reach its source, or is being promoted; see `whitewater standby status`");
 }
 
-// The fence refuses a write when the source applies it, so the write has had no effect.
+// A fenced source refuses a write with `corrupt_cluster` at the moment when it would apply it. Such a write has had no
+// effect, so it is retryable.
 bool is_worth_repeating(const Failure& failure) {
   if (failure.kind != Failure::Kind::refused) return failure.kind == Failure::Kind::unreachable;
   return says(failure.status, api::Error::corrupt_cluster);
 }
 
-// After a forced promotion the store goes on without the source's last revisions (hazard S112).
+// After a forced promotion the store continues without the source's last revisions, so these must not count as applied
+// (hazard S112).
 Arrival arrival_of(const kv::Store& store, kv::Revision revision) {
   const kv::StandbyState& state = store.standby();
   if (state.phase >= kv::StandbyPhase::forced) return revision <= state.revision ? Arrival::applied : Arrival::unknown;

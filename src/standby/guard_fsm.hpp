@@ -1,5 +1,6 @@
-// GuardFsm: what the leader of a promoted cluster does for as long as it knows its source. It raises a fence that is missing, and
-// asks about the leases that are about to end (docs/decisions/0025). Part of the LeaderFsm. Pure.
+// GuardFsm decides what the leader of a promoted standby does for as long as the source is still configured. It raises
+// the source's fence if that is missing, and asks the source about leases that are about to expire here
+// (docs/decisions/0025). It is part of LeaderFsm, and does no I/O.
 #pragma once
 
 #include "base/log_line.hpp"
@@ -9,7 +10,8 @@
 
 namespace whitewater::standby {
 
-// False for a source with another history: it may serve other clients by now.
+// Returns whether this cluster has been promoted and must keep its source fenced. A source whose history has diverged
+// is not fenced, because it may serve other clients by now.
 [[nodiscard]] bool guards_source(const kv::StandbyState& state);
 
 class GuardFsm {
@@ -23,11 +25,11 @@ class GuardFsm {
   void on_times(std::span<const LeaseTime> times) { kept_.on_times(times); }
   void on_failure(base::Instant now, const Failure& failure, bool is_gone);
 
-  // See replica::MayEnd.
+  // Returns whether an expired lease may be revoked now. See replica::MayEnd.
   [[nodiscard]] bool may_end(base::Instant now, const kv::Store& store, kv::LeaseId lease, bool is_inherited);
   [[nodiscard]] bool is_source_gone() const { return kept_.contact() == KeptLeases::Contact::gone; }
   [[nodiscard]] std::string describe_source(const kv::StandbyState& state) const;
-  // Empty: there is none.
+  // Returns a description of the current problems with the source, or an empty string if there are none.
   [[nodiscard]] std::string problem(base::Instant now, const kv::Store& store) const;
 
  private:
@@ -38,7 +40,9 @@ class GuardFsm {
   std::vector<base::LogLine>& notices_;
   KeptLeases kept_;
   Fence fence_ = Fence::unknown;
-  bool has_list_ = false;  // of the leases, which do not change behind the fence
+  // Whether the source's leases have been listed since it was fenced. One listing is enough, because a fenced source
+  // neither grants nor revokes leases.
+  bool has_list_ = false;
   bool has_other_history_ = false;
   bool has_told_gone_ = false;
   std::optional<Failure> failure_;

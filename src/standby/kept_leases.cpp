@@ -7,11 +7,14 @@
 namespace whitewater::standby {
 namespace {
 
-// The lessor asks more often than this for a lease that it wants to end.
+// How long a kept lease is remembered after the lessor last asked to revoke it. The lessor asks more often than this
+// for as long as the lease is expired.
 constexpr base::Duration wish_lifetime = base::seconds(5);
-// An election at the source gives the lease its time again.
+// How long the source's report that a lease has expired stays valid. It is short because an election at the source
+// gives every lease its full TTL again.
 constexpr base::Duration verdict_lifetime = base::seconds(2);
-// The source tells whole seconds, and a Whitewater none below zero.
+// A lease counts as expired once the source has reported zero remaining seconds for this long. The source reports only
+// whole seconds, and a Whitewater source never reports a negative time.
 constexpr base::Duration last_second = base::seconds(1);
 
 }  // namespace
@@ -21,8 +24,9 @@ void KeptLeases::set_contact(base::Instant now, Contact contact) {
   if (std::exchange(contact_, contact) != contact || has_gap) since_ = now;
 }
 
-// Without the source's word, a lease that was granted or renewed here has its holder here. And a holder believes in its lease for
-// one TTL after the source has gone.
+// If the source cannot be asked, a lease that was granted or renewed in this cluster is assumed to have its holder
+// here, so it may be revoked. Any other lease is kept until one TTL after the source has shut down, because its holder
+// can rely on it for that long.
 bool KeptLeases::may_end(base::Instant now, const kv::Lease& lease, bool is_inherited) {
   const auto found = kept_.find(lease.id);
   const Kept known = found != kept_.end() ? found->second : Kept();

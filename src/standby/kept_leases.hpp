@@ -1,6 +1,6 @@
-// KeptLeases: whether a promoted cluster may end a lease that has run out. Renewals pass the fence, so a holder that was left at
-// the source goes on believing in its lock. The lease therefore ends only when the source says that it has run out there too
-// (hazard S125). Pure.
+// KeptLeases decides whether a promoted standby may revoke a lease that has expired. A fenced source still accepts
+// renewals, so a client that stayed at the source still believes that it holds its lock. The lease is therefore revoked
+// only when the source reports that it has expired there too (hazard S125). The class does no I/O.
 #pragma once
 
 #include <map>
@@ -16,28 +16,30 @@ class KeptLeases {
   enum class Contact : std::uint8_t {
     untried,
     answers,
-    cut_off,  // the source may serve clients, and cannot be asked
+    cut_off,  // The source is unreachable from here, but it may still serve clients.
     gone,
   };
 
-  // After each try.
+  // Records the outcome of an attempt to reach the source. Call it after every attempt.
   void set_contact(base::Instant now, Contact contact);
   [[nodiscard]] Contact contact() const { return contact_; }
 
-  // For a lease that the source may have. A refusal is noted, so that the source is asked.
+  // Returns whether an expired lease that may also exist at the source may be revoked now. If not, the lease is
+  // remembered so that the source is asked about it.
   [[nodiscard]] bool may_end(base::Instant now, const kv::Lease& lease, bool is_inherited);
   [[nodiscard]] std::vector<kv::LeaseId> take_questions(base::Instant now);
   void on_times(std::span<const LeaseTime> times);
-  // That have run out here.
+  // Returns the number of leases that have expired here but are being kept.
   [[nodiscard]] std::size_t count(base::Instant now) const;
 
  private:
   struct Kept {
-    base::Instant wanted_at{};  // when the lessor last asked
+    base::Instant wanted_at{};  // When the lessor last asked to revoke the lease.
     base::Instant ask_at{};
-    std::optional<base::Instant> zero_at{};  // since when the source tells less than a second
+    // Since when the source has reported a remaining time of less than a second.
+    std::optional<base::Instant> zero_at{};
     std::optional<base::Instant> over_at{};
-    bool was_alive = false;  // at the source, when it was last asked
+    bool was_alive = false;  // Whether the lease was alive when the source was last asked about it.
   };
 
   Contact contact_ = Contact::untried;

@@ -1,4 +1,4 @@
-// The LeaderFsm's check before a promotion, and its answers to the operator.
+// The part of LeaderFsm that runs the check before a promotion and responds to the operator's requests.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,7 +11,8 @@ namespace {
 
 using OrderAction = status::StandbyOrder::Action;
 
-// A client that was seen just before the check is waited out. One that is seen during it is not.
+// How long the check before a promotion waits for the source's other clients to go quiet. It is long enough for a
+// client that was last seen just before the check, but not for one that is seen during it.
 constexpr base::Duration check_wait_max = quiet_time + base::seconds(2);
 constexpr base::Duration scrape_interval = base::seconds(5);
 constexpr base::Duration scrape_interval_of_check = base::seconds(1);
@@ -74,7 +75,8 @@ Inquiry LeaderFsm::next_inquiry(base::Instant now, const kv::Store& store) {
   had_own_watch_ = is_watching_;
   inquired_at_ = now;
   if (contact_.wants_survey(now)) return Inquiry::survey;
-  // The first scrape comes before the audit, so that a read before the check is not taken for one during it.
+  // A check scrapes the source's metrics before the audit, so that a client's read from before the check is not counted
+  // as a read during it.
   const bool is_watching_clients = is_checking() && !check_.order.only_compares;
   const bool is_scrape_due = now - scraped_at_ >= (is_watching_clients ? scrape_interval_of_check : scrape_interval);
   const bool comes_first = is_watching_clients && scraped_at_ < check_.began_at;
@@ -121,7 +123,8 @@ void LeaderFsm::end_check_round(base::Instant now, const kv::Store& store) {
     check_.observed_from = now;
     return;
   }
-  // With many leases that round is long, and has not seen the writes that came meanwhile.
+  // With many leases, the round that samples them all takes long and misses the writes that arrive meanwhile. In that
+  // case the check runs one more round.
   if (!std::exchange(check_.has_swept, true) && now - last_sighting_->second > options_.poll_interval) return;
   const base::Instant limit = *check_.observed_from + check_wait_max;
   if (!round_->is_drained && now >= limit) {

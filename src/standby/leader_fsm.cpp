@@ -15,11 +15,12 @@ using kv::StandbyPhase;
 constexpr base::Duration idle_time = base::seconds(1);
 constexpr base::Duration retry_pause_min = base::milliseconds(20);
 constexpr base::Duration retry_pause_max = base::milliseconds(500);
-// A snapshot is much work for the source.
+// The minimum backoff between two snapshot downloads. It is long because a snapshot is expensive for the source.
 constexpr base::Duration load_pause_min = base::seconds(1);
 constexpr base::Duration load_pause_max = base::seconds(60);
 constexpr int polls_per_thorough = 10;
-// A check outlasts a slow answer, or an election at the source.
+// How long the check before a promotion tolerates retryable failures. It covers a slow response or an election at the
+// source.
 constexpr base::Duration check_patience = base::seconds(10);
 
 const Failure no_room{Failure::Kind::local,
@@ -114,7 +115,8 @@ Action LeaderFsm::begin_round(base::Instant now, const kv::Store& store) {
   if (now < due) return action::Wait{due};
   const bool is_thorough = purpose_ != Purpose::poll || now >= thorough_at_;
   if (is_thorough) thorough_at_ = now + polls_per_thorough * options_.poll_interval;
-  // A lease that a member notes meanwhile may be younger than the source's list.
+  // Only leases that the store has before this poll may be removed as expired. A lease that a member adds during the
+  // poll may be newer than the source's list.
   leases_before_look_.clear();
   for (const auto& [id, entry] : store.leases().all()) leases_before_look_.push_back(id);
   return action::Look{store.compact_revision(), is_thorough};
@@ -138,8 +140,9 @@ LeaderFsm::Step LeaderFsm::go_on_with_round(base::Instant now, const kv::Store& 
   return stage == Stage::copies_users ? copy_users(now, store) : Step();
 }
 
-// A fence may reach the source after its attempt was undone. No attempt that this store knows as undone is ever promoted, so
-// even a leader that has been deposed may lift it (hazard S108).
+// Returns an action that lifts a fence left by a promotion attempt that was rolled back, if there is one. The request
+// that raises a fence may reach the source after the rollback. An attempt that this store knows as rolled back never
+// completes, so even a deposed leader may lift its fence (hazard S108).
 LeaderFsm::Step LeaderFsm::lift_old_fence(const kv::StandbyState& state) {
   std::vector<std::uint64_t>& alarms = round_->view.corrupt_alarms;
   const auto old = std::ranges::find_if(alarms, [&](std::uint64_t alarm) {
@@ -186,7 +189,8 @@ LeaderFsm::Step LeaderFsm::drain(base::Instant now, const kv::Store& store, bool
   if (!is_drained && now < round_->drain_until) return action::Wait{round_->drain_until, round_->view.revision};
   round_->is_drained = is_drained;
   round_->stage = store.standby().is_loading ? Round::Stage::ends : Round::Stage::chooses_leases;
-  // A watch that fails each time has begun with the same problem.
+  // The reported problem is cleared only after progress. A watch that fails every time also starts every time, so its
+  // start proves nothing.
   const bool has_moved = is_drained || current != watched_from_;
   if (has_moved || !has_room) set_problem(has_room ? fetch_problem_ : no_room.text);
   if (is_drained) watch_backoff_.reset();
@@ -194,7 +198,8 @@ LeaderFsm::Step LeaderFsm::drain(base::Instant now, const kv::Store& store, bool
   return std::nullopt;
 }
 
-// A check samples all at its beginning and at its end. The id of a lease may also have been granted again with another TTL.
+// Chooses the leases whose TTL this round asks the source for. The check before a promotion asks for all of them at its
+// start and at its end. Known leases are sampled too, because an id may have been granted again with a different TTL.
 void LeaderFsm::choose_leases(base::Instant now, const kv::Store& store) {
   const SourceView& view = round_->view;
   Holders& holders = census_.holders;
@@ -216,7 +221,8 @@ void LeaderFsm::choose_leases(base::Instant now, const kv::Store& store) {
   ids.erase(std::ranges::unique(ids).begin(), ids.end());
 }
 
-// A lease is removed only once the watch has brought the deletion of its keys.
+// Returns the proposal that copies lease changes and the compaction from the source. A lease is removed only after the
+// watch has delivered the deletion of its keys.
 LeaderFsm::Step LeaderFsm::copy_leases(const kv::Store& store) const {
   const SourceView& view = round_->view;
   kv::MirrorTables changes;
@@ -232,7 +238,8 @@ LeaderFsm::Step LeaderFsm::copy_leases(const kv::Store& store) const {
   return propose.commands.empty() ? Step() : propose;
 }
 
-// etcd 3.4 shows no change of a password, so a check fetches them in any case.
+// Returns an action that fetches the source's users if they may have changed. The API of etcd 3.4 does not reveal a
+// changed password, so the check before a promotion always fetches the users of such a source.
 LeaderFsm::Step LeaderFsm::copy_users(base::Instant now, const kv::Store& store) {
   const std::optional<SourceUsers>& users = round_->view.users;
   if (!users) return std::nullopt;
@@ -349,7 +356,8 @@ void LeaderFsm::on_failure(base::Instant now, const kv::Store& store, const Fail
     if (failure.kind != Kind::local) guard_.on_failure(now, failure, contact_.is_gone(now));
     return;
   }
-  // One member of the source may have answered with old data. The next look asks them all.
+  // One poll does not prove that the source was restored, because a single member of the source may have answered with
+  // stale data. The next poll tries all members.
   const bool is_restored = failure.kind == Kind::restored && (has_saved || std::exchange(seems_restored_, true));
   const bool is_retryable = failure.kind == Kind::unreachable || failure.kind == Kind::unknown;
   set_problem(failure.text);

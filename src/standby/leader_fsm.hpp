@@ -1,10 +1,11 @@
-// LeaderFsm: every decision of a standby's leader: when to load, watch and poll, and each step of a promotion
-// (docs/decisions/0025). All that a successor needs is in the store, so one lives for one term. Pure: the server's loop
-// (loop/leader_loop.hpp) and the simulator run its actions. What the watch brings is FollowFsm's matter, and what
-// comes after a promotion is GuardFsm's.
+// LeaderFsm makes every decision of a standby's leader: when to load a snapshot, watch and poll the source, and each
+// step of a promotion (docs/decisions/0025). An instance lives for one term, because the store holds everything that
+// the next leader needs. It does no I/O: the server's loop (loop/leader_loop.hpp) and the simulator run its actions.
+// FollowFsm handles the events of the watch, and GuardFsm handles the time after a promotion.
 //
-// It works in rounds. A round looks at the source, waits until the watch has come as far, and then copies what no watch
-// carries. A promotion is one more round, between the fence and the switch:
+// The leader works in rounds. A round polls the source, waits until the watch has reached the source's revision, and
+// then copies what a watch does not carry, such as leases and users. A promotion runs one more round after it has
+// fenced the source, and then switches over. The phases are:
 //
 //   following ─► holding ─► fenced ─► promoted          any phase ─► forced ─► promoted
 //       ▲           └──────────┴─► undoing ─┐
@@ -28,38 +29,45 @@ namespace whitewater::standby {
 struct LeaderOptions {
   base::ClusterId cluster;
   base::Duration poll_interval = base::seconds(1);
-  base::Duration check_time = base::seconds(3);     // for which other clients are looked for, at least
-  base::Duration promote_limit = base::seconds(4);  // then it is undone, before the writes that wait time out
-  base::Duration stall_limit = base::seconds(15);   // of a watch whose source has moved on
+  // The minimum time for which the check before a promotion looks for other clients of the source.
+  base::Duration check_time = base::seconds(3);
+  // A promotion that takes longer than this is rolled back, before the writes that wait for it time out.
+  base::Duration promote_limit = base::seconds(4);
+  // How long the watch may make no progress while the source is ahead. After that, the standby loads a snapshot again.
+  base::Duration stall_limit = base::seconds(15);
 };
 
 class LeaderFsm {
  public:
   using WatchEnd = std::variant<Failure, Loss>;
 
-  // `earlier` is what the last leader has told this member.
+  // `earlier` describes the clients that write directly to the source, as the previous leader last reported them to
+  // this member.
   LeaderFsm(LeaderOptions options, base::Instant now, const status::SourceWriters& earlier);
   LeaderFsm(const LeaderFsm&) = delete;
   LeaderFsm& operator=(const LeaderFsm&) = delete;
 
-  // After the last action's on_done(). `has_room`: the store may grow.
+  // Returns the next action to run. Call it only after on_done() for the previous action. `has_room` is true if the
+  // store has space to grow.
   [[nodiscard]] Action next(base::Instant now, const kv::Store& store, bool has_room);
   void on_done(base::Instant now, const kv::Store& store, ActionResult result);
-  // What the watch brings, before FollowFsm gets it.
+  // Takes note of the changes that the watch has delivered. Call it before they are passed to FollowFsm.
   void on_changes(base::Instant now, std::span<const kv::Change> changes);
   void on_watch_end(base::Instant now, const WatchEnd& end);
 
-  // After the last inquiry's result, and from time to time while there is none.
+  // Returns the next background query to run, if any. Call it after each query's result, and periodically while no
+  // query is due.
   [[nodiscard]] Inquiry next_inquiry(base::Instant now, const kv::Store& store);
-  // Returns the members of which one is to lead instead.
+  // Records which members can reach the source. Returns the members to one of which the leadership should be
+  // transferred, or an empty set if this member should keep it.
   [[nodiscard]] std::set<base::NodeId> on_survey(base::Instant now, Survey survey);
   void on_scrape(Scrape scrape);
   void on_audit(base::Instant now, const Audit& audit);
 
-  // Each order may be repeated.
+  // Handles an operator's request. Every request may be retried safely.
   [[nodiscard]] status::StandbyLeader on_order(base::Instant now, const kv::Store& store,
                                                const status::StandbyOrder& order);
-  // See replica::MayEnd. The cluster guards its source.
+  // Returns whether an expired lease may be revoked now (see replica::MayEnd). Call it only if guards_source() is true.
   [[nodiscard]] bool may_end(base::Instant now, const kv::Store& store, kv::LeaseId lease, bool is_inherited) {
     return guard_.may_end(now, store, lease, is_inherited);
   }
@@ -90,30 +98,32 @@ class LeaderFsm {
   struct Attempt {
     std::uint32_t number = 0;
     base::Instant give_up_at{};
-    bool is_fenced = false;  // as this leader has seen it
+    bool is_fenced = false;  // Whether this leader itself has seen that the source is fenced.
     bool is_lifted = false;
     std::string failure{};
   };
-  // What comes before a promotion.
+  // The state of the check that precedes a promotion.
   struct Check {
-    status::StandbyOrder order{};  // without a ticket: there was none
+    // The operator's request that started the check. Its ticket is zero if there has been no check.
+    status::StandbyOrder order{};
     base::Instant began_at{};
-    std::optional<base::Instant> observed_from{};  // the end of its first round
+    std::optional<base::Instant> observed_from{};  // When the check's first round ended.
     base::Instant waits_until{};
-    bool has_swept = false;  // a round has sampled every lease
+    bool has_swept = false;  // Whether a round of this check has sampled every lease.
     bool is_audited = false;
     bool has_ended = false;
     base::Instant ended_at{};
     std::vector<std::string> obstacles{};
-    std::vector<std::string> other_clients{};  // the operator may accept these
+    // Descriptions of the clients that still use the source. The operator may choose to promote despite them.
+    std::vector<std::string> other_clients{};
     std::vector<std::string> caveats{};
   };
   using Step = std::optional<Action>;
   using Refusal = std::optional<std::string>;
 
-  // In leader_fsm.cpp: following.
+  // The functions that follow the source. They are defined in leader_fsm.cpp.
   [[nodiscard]] Action decide(base::Instant now, const kv::Store& store, bool has_room);
-  // The invariants of every action that changes the source or the store.
+  // Asserts the invariants that must hold for every action that changes the source or the store.
   void check_action(const Action& action, const kv::Store& store) const;
   [[nodiscard]] Action begin_round(base::Instant now, const kv::Store& store);
   [[nodiscard]] Step go_on_with_round(base::Instant now, const kv::Store& store, bool has_room);
@@ -130,14 +140,14 @@ class LeaderFsm {
   void on_failure(base::Instant now, const kv::Store& store, const Failure& failure);
   void set_problem(const std::string& problem);
 
-  // In leader_check.cpp.
+  // The functions for the check before a promotion. They are defined in leader_check.cpp.
   [[nodiscard]] Refusal begin_check(base::Instant now, const kv::Store& store, const status::StandbyOrder& order);
   void end_check_round(base::Instant now, const kv::Store& store);
   void end_check(base::Instant now, std::string obstacle = {});
   [[nodiscard]] bool is_checking() const { return check_.order.ticket != 0 && !check_.has_ended; }
   [[nodiscard]] bool counts_clients(base::Instant now, const kv::StandbyState& state) const;
 
-  // In leader_promotion.cpp.
+  // The functions for the promotion itself. They are defined in leader_promotion.cpp.
   [[nodiscard]] static Refusal refusal_to_promote(const kv::StandbyState& state);
   [[nodiscard]] Refusal promote(base::Instant now, const kv::Store& store, const status::StandbyOrder& order);
   [[nodiscard]] ForceVerdict judge_force(base::Instant now, const kv::Store& store, bool is_confirmed);
@@ -148,29 +158,32 @@ class LeaderFsm {
   [[nodiscard]] std::uint64_t own_fence() const { return fence_id(options_.cluster, attempt_.number); }
 
   LeaderOptions options_;
-  Action action_;  // under way, without its commands
+  Action action_;  // The action in progress. For a Propose, the commands are left out.
   base::Instant action_at_;
   bool is_settled_ = false;
   bool is_watching_ = false;
   Commands planned_;
-  base::Instant retry_at_;  // after a failure
+  base::Instant retry_at_;  // The earliest time for a retry after a failure.
   base::Backoff backoff_;
   base::Backoff watch_backoff_;
   base::Backoff load_backoff_;
   base::Instant load_at_;
   base::Instant poll_at_;
   base::Instant thorough_at_;
-  Purpose purpose_ = Purpose::poll;  // of the Look under way
+  Purpose purpose_ = Purpose::poll;  // The purpose of the action::Look that is in progress.
   std::vector<kv::LeaseId> leases_before_look_;
   std::optional<Round> round_;
-  std::string loss_;                          // why it has to load again
-  std::optional<SourceUsers> fetched_users_;  // what the source showed before the last fetch
-  std::string fetch_problem_;                 // lasts until the users are the same
+  std::string loss_;  // Why the standby has to load a snapshot again. It is empty if no reload is needed.
+  // The users and roles that the source's API showed just before they were last fetched from a snapshot.
+  std::optional<SourceUsers> fetched_users_;
+  // Why fetching the source's users failed. It stays set until the standby's users match the source's.
+  std::string fetch_problem_;
   kv::Revision watched_from_ = 0;
   std::pair<kv::RecordId, base::Instant> watch_progress_;
   std::optional<std::pair<kv::Revision, base::Instant>> last_sighting_;
-  std::optional<std::uint64_t> alarm_;  // CORRUPT at the last look, and not this standby's
-  bool seems_restored_ = false;         // by the last look
+  // The member id of a CORRUPT alarm that the last poll found at the source and that is not this standby's fence.
+  std::optional<std::uint64_t> alarm_;
+  bool seems_restored_ = false;  // Whether the last poll suggested that the source was restored from a backup.
   std::string source_version_;
   std::string problem_;
   std::vector<base::LogLine> notices_;
@@ -179,12 +192,15 @@ class LeaderFsm {
   GuardFsm guard_{options_.cluster, census_.holders, notices_};
   base::Instant inquired_at_;
   base::Instant scraped_at_;
-  bool had_own_watch_ = false;  // when the inquiry began
+  // Whether the standby's own watch was open at the source when the current background query began.
+  bool had_own_watch_ = false;
   std::uint64_t audited_ticket_ = 0;
   Check check_;
-  base::Instant promote_until_;  // of an order that is not carried out yet
+  // The deadline for starting a promotion that the operator has requested and that has not started yet.
+  base::Instant promote_until_;
   base::Instant force_until_;
-  bool is_force_confirmed_ = false;  // StandbyOrder::is_source_stopped of that order
+  // The value of StandbyOrder::is_source_stopped in the pending request for a forced promotion.
+  bool is_force_confirmed_ = false;
   Attempt attempt_;
 };
 

@@ -1,4 +1,4 @@
-// The LeaderFsm's way from the operator's order to a promotion, or back.
+// The part of LeaderFsm that carries out a promotion at the operator's request, or rolls it back.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -67,7 +67,8 @@ std::string LeaderFsm::what_may_be_missing(base::Instant now, const kv::Store& s
   return text;
 }
 
-// Each phase is in the log before the source is asked to do what it stands for (hazard S109).
+// Returns the next step of a promotion, if any. Each phase is committed to the log before the source is asked to act on
+// it (hazard S109).
 LeaderFsm::Step LeaderFsm::go_on_promoting(base::Instant now, const kv::Store& store) {
   const kv::StandbyState& state = store.standby();
   if (attempt_.number != state.attempts) {
@@ -79,7 +80,8 @@ LeaderFsm::Step LeaderFsm::go_on_promoting(base::Instant now, const kv::Store& s
     return change_phase(StandbyPhase::forced, 0, what_may_be_missing(now, store));
   }
   if (state.is_loading) return std::nullopt;
-  // An order that had to wait for a long action is dropped: its operator has been told that nothing happened.
+  // A promotion request is dropped if a long action has delayed it past its deadline. By then the operator has been
+  // told that nothing happened.
   const bool is_ordered = now < std::exchange(promote_until_, {});
   if (is_ordered && state.phase == StandbyPhase::following) return change_phase(StandbyPhase::holding);
   if (state.phase == StandbyPhase::undoing) {
@@ -107,8 +109,9 @@ LeaderFsm::Step LeaderFsm::end_round(base::Instant now, const kv::Store& store) 
   return step;
 }
 
-// This round began after the fence, so its view is the source's last state. Of two standbys that fence one source, the later
-// one sees the other's alarm (hazard S110).
+// Completes the promotion if nothing stands in its way. This round began after the source was fenced, so it has seen
+// the source's final state. If two standbys fence the same source, the later one sees the other's alarm here and gives
+// up (hazard S110).
 LeaderFsm::Step LeaderFsm::end_promotion_round(const kv::Store& store) {
   const SourceView& view = round_->view;
   if (alarm_) attempt_.failure = describe_alarm(*alarm_);

@@ -12,10 +12,11 @@
 namespace whitewater::standby {
 namespace {
 
-// Deletions that a compaction of the source has hidden get numbers from here on. No revision has that many changes.
+// The first sub-revision for the deletions that the load has to synthesize because the source has compacted them away.
+// No real revision has this many changes.
 constexpr std::uint32_t hidden_sub_first = 1U << 30;
 
-// Stands for a key, which may be long.
+// A 128-bit hash that is kept in place of a key, because keys can be long.
 using KeyDigest = std::array<std::uint64_t, 2>;
 KeyDigest digest_of_key(std::string_view key) {
   KeyDigest digest{};
@@ -23,10 +24,10 @@ KeyDigest digest_of_key(std::string_view key) {
   return digest;
 }
 
-// The newest record of a key, up to some point. The number within a revision is left out of a comparison: a source may
-// number a change of its own that no watch shows.
+// The newest record of a key up to some position. Comparisons ignore the sub-revision, because a source may use up
+// sub-revisions for internal changes that no watch shows.
 struct Newest {
-  kv::RecordId id;  // zero: there is none
+  kv::RecordId id;  // The record's id, or zero if the key has no record.
   std::uint32_t checksum = 0;
   bool is_alive = false;
 
@@ -66,7 +67,9 @@ class LoadPlan {
 
  private:
   struct Key {
-    Newest source;  // up to the store's position, or to the source's compaction if that is later
+    // The key's newest record in the snapshot, up to the store's position or the source's compaction revision,
+    // whichever is later.
+    Newest source;
     Newest own;
   };
 
@@ -104,13 +107,15 @@ class LoadPlan {
     });
   }
 
-  // The snapshot shows nothing of this key between the store's position and the compaction.
+  // Returns whether the source has deleted this key after the store's position and has compacted the deletion away, so
+  // that the snapshot does not show it.
   [[nodiscard]] bool has_hidden_deletion(const Key& key) const {
     const bool is_loaded = key.source.id > order_.position && (key.source.is_alive || key.source.id.main == compacted_);
     return key.own.is_alive && !key.source.is_alive && !is_loaded;
   }
 
-  // As late as it can be without showing in a watch that begins at the compaction.
+  // Returns the record id for the first synthesized deletion. It is as late as possible without being visible to a
+  // watch that starts at the compaction revision.
   [[nodiscard]] kv::RecordId first_hidden_id() const {
     const kv::RecordId at = order_.position;
     const kv::RecordId earliest = at.sub >= kv::record_sub_lease
@@ -134,7 +139,8 @@ class LoadPlan {
     return restored_source("keys that differ up to revision " + own_revision + ": " + std::to_string(differences));
   }
 
-  // The next poll removes the leases that have ended.
+  // Collects the changes of users, roles, leases and quotas that the load must make. Leases that no longer exist at the
+  // source are left for the next poll to remove.
   Answer<void> compare_tables() {
     backup::Tables tables = snapshot_.tables();
     if (auto changed = add_user_changes(own_tables_, tables, order_.token_key, table_changes_); !changed)
@@ -153,7 +159,7 @@ class LoadPlan {
   void copy_records() {
     read_snapshot("loading the snapshot", [&](kv::RecordId id, const kv::RecordView& record) {
       if (id <= order_.position) return;
-      // A watch may begin at the compacted revision, so the deletions of that revision stay.
+      // The deletions of the compaction revision itself are kept, because a watch may start at that revision.
       const bool is_obsolete =
           id.main < compacted_ && (record.tombstone || keys_.at(digest_of_key(record.key)).source.id != id);
       if (is_obsolete) return;
@@ -176,8 +182,9 @@ class LoadPlan {
     });
   }
 
-  // The tables come as early as they can, because keys need their leases and their protection. But a record of the tables
-  // ends its revision, so the rest of a revision that is loaded in part comes before.
+  // Adds the record of a key to the load. Leases, users and roles are loaded as early as possible, because keys depend
+  // on their leases and their access control. But no key record can follow them within a revision, so the rest of a
+  // partly loaded revision goes first.
   void add(kv::LoadedRecord record) {
     if (record.id().main > order_.position.main) add_tables();
     steps_.add(std::move(record));
@@ -198,7 +205,8 @@ class LoadPlan {
   const TakeCommand& take_;
   kv::Revision compacted_;
   kv::Revision revision_ = 1;
-  boost::unordered_flat_map<KeyDigest, Key> keys_;  // its order reaches no output
+  // The map can be unordered because its iteration order affects no output.
+  boost::unordered_flat_map<KeyDigest, Key> keys_;
   std::size_t hidden_count_ = 0;
   std::set<kv::LeaseId> used_leases_;
   backup::Tables own_tables_;

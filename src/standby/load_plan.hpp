@@ -1,6 +1,9 @@
-// The steps that bring a standby's store to a snapshot of its source. The store may be empty, half loaded, or behind a compaction
-// of the source. Both are read through before the first step, so a snapshot of another history changes nothing. Holds 80 bytes
-// for each key in memory, and no value. Pure; any one thread. A snapshot that cannot be read leaves as base::FatalError.
+// Computes the commands that bring a standby's store to the state of a snapshot of its source. The store may be empty,
+// partly loaded, or so far behind that the source has compacted the missing revisions. The snapshot and the store are
+// both read completely before the first command, so a snapshot with a different history changes nothing.
+//
+// The plan holds 80 bytes of memory for each key, and no values. It does no I/O of its own, and runs on any one thread.
+// It throws base::FatalError if the snapshot cannot be read.
 #pragma once
 
 #include <string>
@@ -12,14 +15,18 @@
 namespace whitewater::standby {
 
 struct LoadOrder {
-  kv::SourceMark mark;    // from before the snapshot; the plan fills in its revision
-  std::string reason;     // see kv::BeginLoad
-  kv::RecordId position;  // of the store, which `own` shows
+  // The source's cluster id and Raft index from before the snapshot was taken. The plan fills in the revision.
+  kv::SourceMark mark;
+  std::string reason;  // Why the standby loads a snapshot again. See kv::BeginLoad.
+  // The store's position (kv::Store::position()) in the view that is passed to plan_load() as `own`.
+  kv::RecordId position;
   bool has_begun = false;
-  std::string token_key;  // see add_user_changes
+  // The secret for signing tokens, which is used if the load enables auth. See add_user_changes().
+  std::string token_key;
 };
 
-// Each step must be applied before the next is proposed.
+// Passes the commands that load `snapshot` to `take`, in order. Each command must be applied before the next is
+// proposed.
 [[nodiscard]] Answer<void> plan_load(const backup::History& snapshot, const kv::BackendView& own,
                                      const LoadOrder& order, const backup::Progress& progress, const TakeCommand& take);
 

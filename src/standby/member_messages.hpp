@@ -1,5 +1,5 @@
-// What the members of a standby ask each other: one question and its answer on the discovery channel.
-// Values and a bounded codec. Does not decide anything.
+// The requests and responses that the members of a standby exchange on the discovery channel. This file has only the
+// value types and a codec with size limits, and makes no decisions.
 #pragma once
 
 #include <string>
@@ -11,14 +11,14 @@
 
 namespace whitewater::standby {
 
-// An order is for the leader. Its answer is a status::StandbyLeader.
+// A request from one member to another. A StandbyOrder goes to the leader, which responds with a status::StandbyLeader.
 using MemberQuestion = std::variant<status::StandbyOrder, ForwardedQuestion>;
 
 [[nodiscard]] std::string encode(const MemberQuestion& question);
 [[nodiscard]] std::string encode(const status::StandbyLeader& answer);
 [[nodiscard]] std::string encode(const ForwardedAnswer& answer);
 [[nodiscard]] std::string encode(const Reach& answer);
-// Errors of these four: malformed.
+// These four decoders return the error `malformed` for invalid input.
 [[nodiscard]] base::Result<MemberQuestion> decode_question(std::string_view bytes);
 [[nodiscard]] base::Result<status::StandbyLeader> decode_leader(std::string_view bytes);
 [[nodiscard]] base::Result<ForwardedAnswer> decode_forwarded(std::string_view bytes, const ForwardedQuestion& question);

@@ -11,7 +11,8 @@ namespace whitewater::standby {
 namespace {
 
 constexpr base::Duration survey_interval = base::seconds(1);
-// The next survey is over by then, however silent the source is.
+// How long the result of a survey of the members stays valid. The next survey finishes within this time, even if the
+// source does not respond at all.
 constexpr base::Duration survey_lifetime = base::seconds(8);
 
 }  // namespace
@@ -71,7 +72,8 @@ ForceVerdict SourceContact::judge_force(base::Instant now, bool looks, bool is_c
       silent.insert(member.reach->silent.begin(), member.reach->silent.end());
     }
   }
-  // Without an address to try, the lack of an answer proves nothing (hazard S190).
+  // If no member has an address of the source to try, the lack of an answer does not prove that the source is stopped
+  // (hazard S190).
   const bool is_asked =
       std::ranges::any_of(survey_, [](const MemberReach& member) { return member.reach && member.reach->can_ask; });
   if (!is_asked && !is_confirmed) {

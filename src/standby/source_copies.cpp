@@ -6,7 +6,7 @@
 
 namespace whitewater::standby {
 
-// Releases of etcd hash differently, and so do members that have compacted to different revisions.
+// Two hashes are comparable only if both members run the same etcd release and have compacted to the same revision.
 bool compare_copies(kv::Revision revision, std::span<const SourceCopy> copies, Audit& audit) {
   constexpr const char* step = "Replace the wrong member there, and then start a new standby";
   const auto release_of = [](const SourceCopy& copy) { return copy.version.substr(0, copy.version.rfind('.')); };

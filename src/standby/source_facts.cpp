@@ -25,7 +25,8 @@ Failure own_cluster_as_source() {
   return {Failure::Kind::foreign, "wrong endpoint: source_endpoints leads to this cluster itself"};
 }
 
-// A restore gives etcd the same cluster id again, if its members have the same addresses.
+// The cluster id alone cannot reveal a restore, because a restored etcd gets the same id if its members keep their
+// addresses. So the revision and the Raft index are checked too.
 std::optional<Failure> judge_source(const Sighting& seen, const Expectation& expected) {
   if (seen.cluster == expected.own_cluster.value) return own_cluster_as_source();
   const kv::SourceMark& mark = expected.mark;

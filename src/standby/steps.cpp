@@ -9,10 +9,10 @@
 namespace whitewater::standby {
 namespace {
 
-// They are applied without a break.
+// The maximum number of lease, user and role records in one command. The store applies them all without yielding.
 constexpr std::size_t table_records_max = 2048;
 
-// A password's revision is the standby's own matter.
+// Encodes a user for comparison. The password revision is left out, because the standby assigns its own.
 std::string comparable(kv::User user) {
   user.password_revision = 0;
   return kv::encode_auth_record(user);
@@ -80,7 +80,7 @@ bool shows_same_users(const SourceUsers& source, const kv::AuthTable& own) {
          std::ranges::equal(source.permissions_of_roles, own.roles(), is_same_role);
 }
 
-// The settings go first, so that no entry in between leaves auth disabled.
+// The auth settings go first, so that auth is not left disabled while the later entries are applied.
 Answer<void> add_user_changes(const backup::Tables& own, const backup::Tables& source, const std::string& token_key,
                               kv::MirrorTables& changes) {
   if (own.auth.is_enabled != source.auth.is_enabled || own.auth.revision != source.auth.revision) {

@@ -1,5 +1,5 @@
-// Makes commands of bounded size from what a standby has to copy: records of keys, and what differs in its leases, users and
-// roles. Pure; any thread.
+// Builds log commands ("steps") of bounded size from the data that a standby copies: the records of keys, and the
+// changes of leases, users and roles. The code does no I/O, and runs on any thread.
 #pragma once
 
 #include <functional>
@@ -16,18 +16,20 @@ namespace whitewater::standby {
 using Commands = std::vector<std::string>;
 using TakeCommand = std::function<void(std::string)>;
 
-// A step is larger only if it holds a single record.
+// The size limit for one command. Only a command that holds a single record may exceed it.
 inline constexpr std::size_t step_bytes_max = 1UL << 20;
 
-// Hands records on as kv::LoadRecords.
+// Batches key records into kv::LoadRecords commands, and passes each command to `take`.
 class RecordSteps {
  public:
   RecordSteps(kv::RecordId position, TakeCommand take) : step_{position}, take_(std::move(take)) {}
 
   void add(kv::LoadedRecord record);
-  // Returns the store's position after all of them.
+  // Emits the pending records as a command. Returns the position that the store has after applying all records added so
+  // far.
   kv::RecordId flush();
-  // After a step that has written a record of the tables.
+  // Moves the position to the end of the current revision. Call it after a command that has written a lease, user or
+  // role record.
   void end_revision() { step_.after = {flush().main, kv::record_sub_lease}; }
 
  private:
@@ -36,15 +38,16 @@ class RecordSteps {
   TakeCommand take_;
 };
 
-// As many steps as it takes; none for no change.
+// Splits `changes` into as many commands as needed, and passes them to `take`. It produces no command if there are no
+// changes.
 void add_table_steps(const kv::MirrorTables& changes, const TakeCommand& take);
 [[nodiscard]] Commands table_steps(const kv::MirrorTables& changes);
 
-// Without the leases and the quotas.
+// Returns the auth settings, users and roles of `table` as backup::Tables. The leases and quotas are left empty.
 [[nodiscard]] backup::Tables users_of(const kv::AuthTable& table);
 [[nodiscard]] bool shows_same_users(const SourceUsers& source, const kv::AuthTable& own);
-// Adds what turns the users and roles of `own` into those of `source`. `token_key` is used if that enables auth. A failure names
-// a user or role that is over a limit.
+// Adds to `changes` the records that turn the users and roles of `own` into those of `source`. `token_key` becomes the
+// secret for tokens if the source has auth enabled. Fails, and names the user or role, if one exceeds a size limit.
 [[nodiscard]] Answer<void> add_user_changes(const backup::Tables& own, const backup::Tables& source,
                                             const std::string& token_key, kv::MirrorTables& changes);
 

@@ -1,5 +1,5 @@
-// Census: who still uses the source. The leader keeps one for its whole term, so the check, `status` and a promoted cluster all
-// see the same. Pure.
+// Census tracks which clients still use the source directly. The leader keeps one for its whole term, so the check
+// before a promotion, `status` and the monitoring after a promotion all see the same data. It does no I/O.
 #pragma once
 
 #include "standby/census/holders.hpp"
@@ -13,7 +13,8 @@ struct Census {
   Holders holders;
   Readers readers;
 
-  // A fenced source has no writers.
+  // Returns the clients that still use the source. Writers are left out after a promotion, because a fenced source
+  // accepts no writes.
   [[nodiscard]] Findings findings(base::Instant now, const kv::Store& store) const {
     Findings all;
     if (store.standby().is_standby()) writers.add_findings(now, all);

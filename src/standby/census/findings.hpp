@@ -1,4 +1,5 @@
-// What a standby can tell of the clients that still use its source. Writers, Holders and Readers each add their part. Pure.
+// What a standby has found out about the clients that still use its source. Writers, Holders and Readers each
+// contribute findings. The code does no I/O.
 #pragma once
 
 #include <string>
@@ -9,16 +10,17 @@
 
 namespace whitewater::standby {
 
-// A client counts for this long after it was last seen. An idle kube-apiserver writes every 10 s.
+// How long a client of the source counts as active after it was last seen. Even an idle kube-apiserver writes every 10
+// s.
 inline constexpr base::Duration quiet_time = base::seconds(15);
 inline constexpr std::size_t example_bytes_max = 120;
 
 struct Finding {
   std::string text;
-  std::vector<std::string> examples{};  // they may name keys
-  base::Instant until{};                // unless the client is seen again
+  std::vector<std::string> examples{};  // Examples that illustrate `text`. They may contain keys.
+  base::Instant until{};                // When the finding lapses, unless the client is seen again.
 
-  // Keeps the first few.
+  // Adds an example, unless it is a duplicate or there are already three.
   void add_example(std::string example);
 };
 
@@ -29,7 +31,7 @@ struct Findings {
 
 [[nodiscard]] std::vector<std::string> describe(const std::vector<Finding>& findings, bool names_keys);
 [[nodiscard]] std::string key_example(std::string_view key);
-// "45 s", "12 min", "3 h"; rounded up.
+// Formats a duration like "45 s", "12 min" or "3 h", rounded up.
 [[nodiscard]] std::string describe_time(base::Duration time);
 
 }  // namespace whitewater::standby

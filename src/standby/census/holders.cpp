@@ -9,10 +9,12 @@
 namespace whitewater::standby {
 namespace {
 
-// A lease's time is told in whole seconds, and a while after it was read.
+// The tolerance for a lease's sampled expiry time. The source reports whole seconds, and its response takes a while to
+// arrive.
 constexpr base::Duration lease_time_error = base::milliseconds(1500);
 constexpr int samples_per_ttl = 10;
-// In one round. Rounds are further apart where there are many leases.
+// The number of leases that one round may sample, however few the source has. With many leases the rounds are further
+// apart, so each may sample more.
 constexpr std::size_t samples_min = 256;
 constexpr std::size_t leases_per_sample = 50;
 
@@ -22,7 +24,8 @@ base::Duration lease_time(std::int64_t seconds) {
 
 }  // namespace
 
-// Clients renew a lease after a third of its time, or at least well before its end.
+// Returns until when the last renewal shows that the holder still uses the source. Clients renew a lease after a third
+// of its TTL, or at least well before it expires.
 base::Instant Holders::Lease::held_until() const { return *renewed_at + std::min(ttl, ttl / 2 + base::seconds(60)); }
 
 Holders::Lease* Holders::find(kv::LeaseId id) {
@@ -81,7 +84,8 @@ std::vector<kv::LeaseId> Holders::not_sampled_since(base::Instant time) const {
 void Holders::on_times(std::span<const LeaseTime> times) {
   for (const LeaseTime& time : times) {
     Lease* lease = find(time.id);
-    // Before its leader has taken the leases over, etcd says that they last for ever.
+    // Skip samples that are unusable. For example, etcd reports that leases last forever until a new leader has taken
+    // them over.
     if (lease == nullptr || time.ttl_seconds <= 0 || time.term != term_ ||
         time.remaining_seconds >= kv::counted_seconds_max)
       continue;
@@ -90,7 +94,8 @@ void Holders::on_times(std::span<const LeaseTime> times) {
     const base::Instant renewed_at = end - lease->ttl;
     const bool has_moved = lease->end && end > *lease->end + lease_time_error && time.remaining_seconds > 0;
     if (has_moved && renewed_at + lease_time_error >= lease->sampled_at) lease->renewed_at = renewed_at;
-    // Renewals that follow each other closely add up against the same end.
+    // The earliest expiry stays the reference until it has clearly moved, so that frequent renewals add up to a
+    // detectable change.
     lease->end = has_moved ? end : std::min(end, lease->end.value_or(end));
     lease->sampled_at = time.at;
     lease->is_to_be_asked = true;
@@ -114,7 +119,8 @@ void Holders::on_answers(base::Instant now, const ForwardedQuestion& question,
         lease->forwarded_at = std::max(lease->forwarded_at, std::optional(now - *ago));
     }
     if (lease->forwarded_at && *lease->forwarded_at + lease_time_error >= lease->renewed_at) lease->renewed_at.reset();
-    // Only a later sample clears it: among many leases, the next one may come after this renewal has run out.
+    // The flag depends on the time of the sample and not on the clock, so it does not lapse between samples. With many
+    // leases, the next sample may come only after this renewal has stopped counting.
     lease->is_held = lease->renewed_at && lease->sampled_at < lease->held_until();
   }
 }

@@ -31,7 +31,8 @@ std::optional<SourceMetrics> parse_metrics(std::string_view page) {
   return metrics.member != 0 ? std::optional(metrics) : std::nullopt;
 }
 
-// `etcdctl endpoint health`, the probe of many charts, reads a key and then lists the alarms. That is no client.
+// Each Alarm request cancels out one Range request. `etcdctl endpoint health`, which many Helm charts use as a probe,
+// reads a key and then lists the alarms, and it should not count as a client.
 void Readers::on_scrape(base::Instant now, Scrape scrape, bool has_own_watch) {
   std::uint64_t reads = 0;
   watchers_ = 0;

@@ -1,5 +1,6 @@
-// Readers: the clients that only read or watch at the source. Nothing but its metrics shows them. The standby itself has one
-// watch there, and reads by transactions, so every other watcher and every Range is a client's. Pure.
+// Readers detects the clients that only read or watch at the source, which only the source's metrics reveal. The
+// standby itself has one watch there and reads through transactions, so every other watcher and every Range request
+// belongs to a client. The class does no I/O.
 #pragma once
 
 #include <map>
@@ -9,12 +10,14 @@
 
 namespace whitewater::standby {
 
-// Of a page in Prometheus' text format. Nothing unless it is that of a member of etcd or Whitewater.
+// Parses a /metrics page in Prometheus' text format. Returns nullopt unless the page comes from a member of etcd or
+// Whitewater.
 [[nodiscard]] std::optional<SourceMetrics> parse_metrics(std::string_view page);
 
 class Readers {
  public:
-  // `has_own_watch`: at any time during the scrape.
+  // Records the metrics of the source's members. `has_own_watch` is true if the standby's own watch was open at any
+  // time during the scrape.
   void on_scrape(base::Instant now, Scrape scrape, bool has_own_watch);
   void add_findings(base::Instant now, Findings& findings) const;
 
@@ -22,7 +25,7 @@ class Readers {
   std::map<std::uint64_t, SourceMetrics> members_;
   std::optional<Scrape> last_;
   std::uint64_t watchers_ = 0;
-  std::uint64_t reads_ = 0;  // since the last quiet time
+  std::uint64_t reads_ = 0;  // The number of client reads since the last period of `quiet_time` without any.
   std::optional<base::Instant> read_at_;
 };
 

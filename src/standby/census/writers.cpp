@@ -10,19 +10,22 @@ namespace {
 constexpr std::size_t unjudged_max = 16'384;
 constexpr std::size_t rhythms_max = 2048;
 constexpr std::size_t recalled_max = 64;
-// Each reads a record.
+// The maximum number of deletions in one batch that are checked for being a lease expiry. Each check reads a record
+// from the store.
 constexpr std::size_t deletions_judged_max = 64;
 constexpr base::Duration visit_gap = base::seconds(5);
-// Two visits that are further apart may be chance. Then it takes a third, after the same time.
+// Two bursts of writes count as periodic if they are at most this far apart. A longer gap may be a coincidence, so it
+// takes a third burst after a similar gap.
 constexpr base::Duration short_period_max = base::seconds(120);
-// Of what a member tells, so that no sum overflows.
+// The upper bound for durations that another member reports, so that no sum overflows.
 constexpr std::uint64_t recalled_ms_max = 365ULL * 24 * 3600 * 1000;
 
 base::Duration recalled_time(std::uint64_t ms) {
   return base::milliseconds(static_cast<std::int64_t>(std::min(ms, recalled_ms_max)));
 }
 
-// The source deletes the keys of a lease that has ended by itself.
+// Returns whether the deletion of `key` at `revision` may be due to the end of its lease. The source makes such
+// deletions by itself, so they do not indicate a client.
 bool is_end_of_lease(const kv::Store& store, const std::vector<kv::LeaseId>& leases, const std::string& key,
                      kv::Revision revision) {
   const auto before = revision > store.compact_revision() ? store.pair_before(key, revision) : std::nullopt;
@@ -47,7 +50,8 @@ void Writers::begin(base::Instant now, const status::SourceWriters& earlier) {
   }
 }
 
-// Those that have come back go first, and then the directories.
+// Returns a bounded summary of the writers for the next leader. Names that were written repeatedly take priority, and
+// within each group directories come before keys.
 status::SourceWriters Writers::recall(base::Instant now) const {
   status::SourceWriters all{base::whole_ms(now - began_)};
   if (last_) all.last = {last_->key, base::whole_ms(now - last_->at)};
@@ -117,7 +121,7 @@ void Writers::on_write(const Write& write, bool is_forwarded) {
   }
 }
 
-// Half of them go: first those with one visit, and of equal ones the older.
+// Evicts half of the table. Entries with only one burst of writes go first, and older entries go before newer ones.
 void Writers::make_room(Rhythms& table) {
   const auto worth = [](const Rhythm& one) { return std::pair(one.period > base::Duration(0), one.last); };
   std::vector<std::pair<bool, base::Instant>> worths;

@@ -1,6 +1,7 @@
-// Writers: the revisions of the source that no member of the standby has forwarded. A client that has moved wrote such revisions
-// too, so an old one proves nothing. But a key or a directory that is written again and again has a client that will come back,
-// until it is overdue or is written through the standby. Pure.
+// Writers detects the clients that write directly to the source, from the revisions that no member of the standby has
+// forwarded. An old revision of this kind proves nothing, because its client may have moved to the standby since. But a
+// key or directory that is written periodically indicates a client that will write again. That client counts until its
+// next write is overdue, or until the key is written through the standby. The class does no I/O.
 #pragma once
 
 #include <deque>
@@ -15,18 +16,21 @@ namespace whitewater::standby {
 
 class Writers {
  public:
-  // For the answer to a forwarded write, which may come after the watch has shown its revision.
+  // How long the leader waits before it asks the members whether they forwarded a revision. The response to a forwarded
+  // write may arrive after the watch has shown its revision.
   static constexpr base::Duration answer_time = base::milliseconds(500);
 
-  // With what an earlier leader knew.
+  // Starts the tracking, and takes over the writers that the previous leader knew.
   void begin(base::Instant now, const status::SourceWriters& earlier);
   [[nodiscard]] status::SourceWriters recall(base::Instant now) const;
 
-  // The first change of a revision, from the watch.
+  // Records a change from the watch. Only the first change of each revision is kept.
   void on_change(base::Instant now, const kv::Change& change);
-  // Adds the revisions up to `upto` that the members can judge now.
+  // Adds to `question` the revisions up to `upto` that are old enough for the members to know whether they forwarded
+  // them.
   void ask(base::Instant now, kv::Revision upto, ForwardedQuestion& question);
-  // `leases`: those of the source at `upto` or later.
+  // Records which revisions the members have forwarded. `leases` lists the source's leases as of the revision `upto`
+  // that was passed to ask(), or later.
   void on_answers(const kv::Store& store, const std::vector<kv::LeaseId>& leases, const ForwardedQuestion& question,
                   std::span<const ForwardedAnswer> answers);
   void add_findings(base::Instant now, Findings& findings) const;
@@ -38,11 +42,12 @@ class Writers {
     std::string key;
     bool is_delete = false;
   };
-  // Writes that follow each other closely are one visit.
+  // The timing of the direct writes to one key or directory. Writes in quick succession count as one burst, called a
+  // visit.
   struct Rhythm {
     base::Instant visit_began;
     base::Instant last;
-    base::Duration period{0};  // between the last two visits; zero: there was one
+    base::Duration period{0};  // The time between the last two bursts of writes, or zero if there has been only one.
     base::Duration period_before{0};
 
     [[nodiscard]] base::Instant overdue_at() const;
@@ -56,8 +61,8 @@ class Writers {
 
   base::Instant began_;
   std::deque<Write> unjudged_;
-  std::optional<Write> last_;  // that no member has forwarded
-  // Two tables, so that a flood of new keys does not push the directories out.
+  std::optional<Write> last_;  // The last write that no member of the standby has forwarded.
+  // Keys and directories have separate tables, so that a flood of new keys does not evict the directories.
   Rhythms keys_;
   Rhythms directories_;
 };

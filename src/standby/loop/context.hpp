@@ -1,4 +1,5 @@
-// What the loops of a standby's member are given. All of it outlives them; the replica's thread.
+// The dependencies of the coroutines that run on a member of a standby. All of them outlive those coroutines, and are
+// used on the replica's thread.
 #pragma once
 
 #include <string>
@@ -16,17 +17,19 @@ struct MemberContext {
   runtime::ReplicaLoop& replica;
   base::ClusterId cluster;
   LinkContext link;
-  std::string data_dir;  // holds a snapshot while it is read
+  std::string data_dir;  // The directory that holds the source's snapshot while it is being loaded.
   base::Duration request_timeout;
   base::LogSink& sink;
   cluster::FeatureGate& features;
   rpc::Client& rpc;
   net::MemoryShare& bodies;
   const options::Options& options;
-  bool is_rebuilt = false;                 // this cluster was founded with the data of another one
-  std::function<bool()> admits_strangers;  // the listeners let clients in without a certificate
+  // Whether this cluster was bootstrapped from the data of another cluster, for example by a restore.
+  bool is_rebuilt = false;
+  std::function<bool()> admits_strangers;  // Returns whether the listeners accept clients without a certificate.
 
-  // Another object after a snapshot was installed: ask for it anew after each wait.
+  // Returns the current store. Installing a snapshot replaces the store object, so call this again after every
+  // co_await.
   [[nodiscard]] const kv::Store& store() const { return replica.store(); }
 };
 

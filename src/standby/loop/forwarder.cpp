@@ -16,7 +16,8 @@ constexpr base::Duration forget_interval = base::seconds(10);
 constexpr base::Duration repeat_pause = base::milliseconds(50);
 constexpr std::size_t forwarding_max = 8192;
 
-// Beside the client's own request: the message, its bytes, those of the call, and the frames of its coroutines.
+// Estimates the memory that forwarding `command` takes in addition to the client's own request. It counts the protobuf
+// message, its serialized bytes, the gRPC call's copy of them, and the coroutine frames.
 std::size_t memory_to_forward(const kv::Command& command) {
   constexpr std::size_t call_bytes = 4096;
   return call_bytes + 3 * std::visit(
@@ -28,7 +29,8 @@ std::size_t memory_to_forward(const kv::Command& command) {
                               command);
 }
 
-// What the source says of the standby's own login must not make a client log in again.
+// Returns the status that a client gets when its request fails at the source. Errors about the standby's own login are
+// replaced, because they would make the client log in again.
 api::Status status_for_client(const Failure& failure) {
   const api::GrpcCode code = failure.status.code;
   const bool is_of_login = code == api::GrpcCode::unauthenticated || code == api::GrpcCode::permission_denied ||
@@ -85,7 +87,7 @@ Forwarder::Refusal Forwarder::withholds_keys() const {
       "etcdserver: the source asks for a login, and this standby lacks its users; see `whitewater standby status`"};
 }
 
-// A standby that loads says that instead.
+// A standby that has not finished its first load does not count as stale, because it is reported as loading instead.
 bool Forwarder::is_stale() const {
   if (is_restored()) return true;
   if (!state().was_whole) return false;
@@ -93,7 +95,8 @@ bool Forwarder::is_stale() const {
          meter_.is_stale(net::now());
 }
 
-// A load of one large revision is over in a moment.
+// Waits for a load to finish, unless it is the first load. Waiting is worthwhile because the load of a single large
+// revision takes only a moment.
 net::Awaitable<void> Forwarder::wait_for_keys() {
   const base::Instant deadline = net::now() + context_.request_timeout;
   while (state().was_whole && state().is_loading && net::now() < deadline) {
@@ -120,7 +123,8 @@ net::Awaitable<Forwarder::FromSource<kv::CommandResponse>> Forwarder::forward(co
   if (call == ClientCall::write && forwarding_count_ >= forwarding_max)
     co_return api::to_status(api::Error::too_many_requests);
   const base::Instant give_up = net::now() + context_.request_timeout;
-  // The clients' own requests may fill the share, so these copies wait only for each other. Then they hold new requests back.
+  // The clients' own requests may use up the memory budget, so a forwarded copy waits only for the memory of other
+  // forwarded copies. Once admitted, it counts against the budget and so holds new requests back.
   const std::size_t bytes = call == ClientCall::write ? memory_to_forward(*command) : 0;
   while (bytes > 0 && forwarding_bytes_ > 0 && forwarding_bytes_ + bytes > context_.bodies.bytes_max() / 2) {
     if (net::now() >= give_up) co_return api::to_status(api::Error::too_many_requests);
@@ -145,7 +149,8 @@ net::Awaitable<Forwarder::FromSource<kv::CommandResponse>> Forwarder::forward(co
       co_await for_revision_.wait(Waiters::any_change, give_up);
       continue;
     }
-    // The watch must have the history before the source drops it.
+    // Catch up before forwarding a compaction, so that the standby's watch has received the history before the source
+    // discards it.
     if (std::holds_alternative<kv::CompactionRequest>(*command)) {
       if (auto refused = co_await catch_up()) co_return std::move(*refused);
       if (route_of(state(), call) != Route::source) continue;
@@ -185,7 +190,8 @@ net::Awaitable<Forwarder::Written> Forwarder::finish(const kv::Command* command,
   co_return response;
 }
 
-// What no watch carries. If the store refuses it, the leader's next poll or the promotion brings it.
+// Copies the effect of a forwarded lease grant, revocation or compaction into the standby, because no watch carries
+// these. If the store refuses the command, the leader's next poll or the promotion copies the change.
 net::Awaitable<void> Forwarder::copy_effect(const kv::Command* command, const kv::CommandResponse* response) {
   kv::MirrorTables leases{kv::MirrorTables::Cause::client};
   std::optional<kv::StandbyStep> step;

@@ -1,5 +1,5 @@
-// Forwarder: serves the clients of one member of a standby by the rules of forwarding.hpp, over a link of its own. It also
-// measures how far this member is behind. The replica's thread.
+// Forwarder serves the clients of one member of a standby by the rules of forwarding.hpp, over its own connection to
+// the source. It also measures how far this member lags behind the source. It runs on the replica's thread.
 #pragma once
 
 #include "kv/auth_table.hpp"
@@ -12,14 +12,15 @@ namespace whitewater::standby {
 
 class Forwarder final : public service::Standby {
  public:
-  // `context` outlives it.
+  // `context` must outlive the Forwarder.
   explicit Forwarder(const MemberContext& context);
 
-  // Asks the source for its revision, for reads and for the lag. Until it is cancelled.
+  // Repeatedly asks the source for its revision, which linearizable reads and the lag measurement need. Runs until it
+  // is cancelled.
   net::Awaitable<void> measure();
-  // The store has a new revision, or another state as a standby.
+  // Must be called when the store has a new revision or a new standby state. `is_state_new` is true in the second case.
   void on_store_changed(bool is_state_new);
-  // As the leader has last said.
+  // Records whether the leader last reported a CORRUPT alarm at the source that is not this standby's fence.
   void set_source_alarm(bool has_alarm) { has_source_alarm_ = has_alarm; }
 
   [[nodiscard]] Refusal withholds_keys() const override;
@@ -32,7 +33,7 @@ class Forwarder final : public service::Standby {
 
   [[nodiscard]] Link& link() { return link_; }
   [[nodiscard]] const LagMeter& meter() const { return meter_; }
-  // Why the last question has failed; empty: it has not.
+  // Returns why the last request for the source's revision failed, or an empty string if it succeeded.
   [[nodiscard]] const std::string& link_problem() const { return link_problem_; }
   [[nodiscard]] bool lacks_users() const { return needs_login_ && !context_.store().auth().is_enabled(); }
   [[nodiscard]] const ForwardedCalls& forwarded() const { return forwarded_; }
@@ -41,7 +42,7 @@ class Forwarder final : public service::Standby {
   using Written = boost::system::result<kv::CommandResponse, api::Status>;
 
   [[nodiscard]] const kv::StandbyState& state() const { return context_.store().standby(); }
-  // Its data is not what a load has brought.
+  // Returns whether the store holds data that was not loaded from the source, as it does after a restore from a backup.
   [[nodiscard]] bool is_restored() const {
     return state().phase == kv::StandbyPhase::none && !context_.store().is_blank();
   }
@@ -62,7 +63,7 @@ class Forwarder final : public service::Standby {
   std::size_t forwarding_count_ = 0;
   std::size_t forwarding_bytes_ = 0;
   Waiters for_memory_;
-  bool needs_login_ = false;  // the source has auth enabled
+  bool needs_login_ = false;  // Whether the source has auth enabled.
   bool has_source_alarm_ = false;
 };
 

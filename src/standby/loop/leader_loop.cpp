@@ -12,7 +12,7 @@
 namespace whitewater::standby {
 namespace {
 
-// A silent watch looks this often whether its entries were applied, and whether its connection has been given up.
+// How often an idle watch checks whether its entries have been applied, and whether its connection is still usable.
 constexpr base::Duration watch_look_interval = base::milliseconds(100);
 constexpr base::Duration inquiry_look_interval = base::milliseconds(100);
 constexpr std::size_t proposals_per_turn = 256;

@@ -1,5 +1,6 @@
-// LeaderLoop: carries out the actions of a LeaderFsm, and runs the watch and the inquiries beside them. One for each term in which this member leads
-// a standby; the replica's thread. Decides nothing.
+// LeaderLoop carries out the actions of a LeaderFsm, and concurrently runs the watch of the source and the background
+// queries. It makes no decisions itself. There is one for each term in which this member leads a standby, and it runs
+// on the replica's thread.
 #pragma once
 
 #include "standby/leader_fsm.hpp"
@@ -10,13 +11,14 @@ namespace whitewater::standby {
 
 class LeaderLoop {
  public:
-  // The references outlive it. `forwarded` is this member's own.
+  // `context` and `forwarded` must outlive the LeaderLoop. `forwarded` records the requests that this member has
+  // forwarded to the source.
   LeaderLoop(const MemberContext& context, base::Term term, const ForwardedCalls& forwarded,
              const status::SourceWriters& earlier);
 
-  // Until it is cancelled.
+  // Runs the actions, the watch and the background queries until it is cancelled.
   net::Awaitable<void> run();
-  // The store has a new revision, or another state as a standby.
+  // Must be called when the store has a new revision or a new standby state. `is_state_new` is true in the second case.
   void on_store_changed(bool is_state_new);
   [[nodiscard]] status::StandbyLeader handle_admin_request(const status::StandbyOrder& order);
   [[nodiscard]] bool may_end(kv::LeaseId lease, bool is_inherited) {
@@ -53,10 +55,10 @@ class LeaderLoop {
   LeaderFsm fsm_;
   Link link_;
   SnapshotWork work_;
-  net::Event wake_;       // ends a Wait
-  net::Event is_forced_;  // ends an action that waits for the source
+  net::Event wake_;       // Notified to end an action::Wait early.
+  net::Event is_forced_;  // Notified on a forced promotion, to cancel an action that is waiting for the source.
   kv::Revision awaited_revision_ = INT64_MAX;
-  std::optional<FollowFsm> follow_;  // while a watch runs
+  std::optional<FollowFsm> follow_;  // Has a value while a watch of the source is running.
   bool is_watch_wanted_ = false;
   net::Event watch_order_;
   net::Event watch_ended_;

@@ -16,7 +16,8 @@ using OrderAction = status::StandbyOrder::Action;
 
 constexpr base::Duration leadership_look_interval = base::milliseconds(10);
 constexpr base::Duration listen_interval = base::seconds(2);
-// Without a change of the state there is nothing to do. It only bounds a wait.
+// The timeout for waiting on a change of the standby state. It exists only because every wait needs a deadline: there
+// is nothing to do until the state changes.
 constexpr base::Duration state_patience = base::seconds(3600);
 
 api::Status refuse_order(std::string why) { return {api::GrpcCode::failed_precondition, std::move(why)}; }
@@ -32,7 +33,8 @@ status::SourceWriters aged(status::SourceWriters writers, base::Duration time) {
   return writers;
 }
 
-// A switch, so that the compiler asks for the name of a new phase.
+// Converts the store's phase to the reported one. It uses a switch so that the compiler warns if a new phase is not
+// handled.
 status::StandbyPhase reported(kv::StandbyPhase phase) {
   switch (phase) {
     case kv::StandbyPhase::following:
@@ -119,7 +121,8 @@ net::Awaitable<void> Member::lead() {
   }
 }
 
-// The replica finds damage by itself, and hands the leadership over.
+// Runs the standby's LeaderLoop for one term. If the store is damaged the loop just ends, because the replica detects
+// the damage itself and transfers the leadership.
 net::Awaitable<bool> Member::lead_term(base::Term term) {
   WW_ASSERT_MSG(leader_ == nullptr, "the loop of an earlier term has ended");
   LeaderLoop loop(context_, term, forwarder_.forwarded(),
@@ -155,7 +158,8 @@ net::Awaitable<bool> Member::until_no_standby() {
   co_return true;
 }
 
-// What this member needs if it leads next. The writers name keys, so no report may show them.
+// Takes from the leader's status the data that this member needs if it becomes the next leader. The list of writers is
+// removed from the status, because it contains keys that no report may show.
 void Member::take_memory(status::StandbyLeader& leader) {
   forwarder_.set_source_alarm(leader.has_source_alarm);
   if (leader.writers) writers_.emplace(net::now(), *std::exchange(leader.writers, {}));
@@ -237,7 +241,8 @@ net::Awaitable<Member::Json> Member::handle_admin_request(status::StandbyOrder o
       co_return std::move(*refused);
     order = {};
   }
-  // Whoever removes the source's options after the promotion would open the cluster.
+  // Refuse the promotion if client certificates are required only because of the source's options. Removing these
+  // options afterwards would open the cluster to any client.
   const status::StandbyReport before = report();
   const bool would_open = before.lacks_certificates && !before.is_open;
   if (would_open &&

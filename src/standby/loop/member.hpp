@@ -1,5 +1,7 @@
-// Member: all that one member does for a standby: it forwards, leads when Raft says so, guards the source after a promotion, and answers the operator. In a cluster
-// that is no standby and has no source, it runs nothing. Owned by the server once there is a replica; the replica's thread.
+// Member runs everything that one member does for a standby. It forwards clients' requests, follows the source while it
+// is the Raft leader, keeps the source fenced after a promotion, and responds to the operator. It is idle in a cluster
+// that is not a standby and has no source. The server creates it once the replica exists, and it runs on the replica's
+// thread.
 #pragma once
 
 #include <memory>
@@ -20,19 +22,21 @@ class Member {
   Member(const Member&) = delete;
   Member& operator=(const Member&) = delete;
 
-  // Until it is cancelled.
+  // Runs this member's standby tasks until it is cancelled.
   net::Awaitable<void> run();
-  // See replica::Effects::revision.
+  // Must be called when the store's revision or standby state may have changed. See replica::Effects::revision.
   void on_revision();
 
-  // Null while this cluster takes its own writes.
+  // Returns the interface through which the services reach the source, or null while this cluster accepts writes
+  // itself.
   [[nodiscard]] service::Standby* standby() { return is_standby() || is_restored() ? &forwarder_ : nullptr; }
-  // With what the leader has said within the last seconds.
+  // Returns the standby's status. It includes what the leader has reported within the last few seconds.
   [[nodiscard]] status::StandbyReport report() const;
-  // Only `status` may come from anybody; the others need an administrator and a read barrier.
-  // The answer is that of status/standby.hpp.
+  // Handles an operator's request, and returns the JSON that status/standby.hpp defines. Anybody may request `status`.
+  // For every other action, the caller must first check that the user is an administrator, and pass a read barrier.
   net::Awaitable<Json> handle_admin_request(status::StandbyOrder order);
-  // The handler of rpc::standby_order, rpc::forwarded and rpc::reach. Only the leader answers an order.
+  // Handles the peer requests rpc::standby_order, rpc::forwarded and rpc::reach. Only the leader responds to
+  // rpc::standby_order.
   net::Awaitable<std::string> answer(rpc::Request request);
 
  private:
@@ -41,7 +45,8 @@ class Member {
     const kv::Store& store = context_.store();
     return store.standby().is_standby() || (has_source() && store.is_blank());
   }
-  // A backup leaves the state of a standby out, so this may be one whose source has gone on (hazard S127).
+  // Returns whether this cluster has a source but was restored from a backup. Backups omit the standby state, so the
+  // cluster may be a former standby whose source has accepted more writes since (hazard S127).
   [[nodiscard]] bool is_restored() const {
     return context_.is_rebuilt && has_source() && context_.store().standby().phase == kv::StandbyPhase::none &&
            !context_.store().is_blank();
@@ -68,7 +73,8 @@ class Member {
   Waiters for_state_;
   base::Instant started_ = net::now();
   std::optional<status::StandbyLeader> leader_status_;
-  std::optional<std::pair<base::Instant, status::SourceWriters>> writers_;  // as a leader has last told them
+  // The clients that write directly to the source, as a leader last reported them, and the time of that report.
+  std::optional<std::pair<base::Instant, status::SourceWriters>> writers_;
 };
 
 }  // namespace whitewater::standby

@@ -5,10 +5,10 @@
 namespace whitewater::standby {
 namespace {
 
-// Less than a replica with the least memory takes.
+// The limits on proposals in flight. They are lower than what a replica accepts with the smallest memory setting.
 constexpr std::size_t proposals_under_way_max = 2048;
 constexpr std::size_t proposal_bytes_under_way_max = 2UL << 20;
-// A command is that much longer than the request that the source has taken.
+// The number of bytes by which a command may exceed the client request that the source accepted.
 constexpr std::size_t step_overhead_bytes = 128;
 constexpr base::Duration room_patience = base::seconds(60);
 constexpr base::Duration room_pause = base::milliseconds(20);
@@ -71,7 +71,8 @@ net::Awaitable<Answer<void>> Proposer::propose(std::string command) {
   }
 }
 
-// An empty transaction is in the oldest format. That the store refuses it does not matter.
+// Proposes an empty transaction as a barrier, because every version can decode that command. It does not matter if the
+// store refuses it.
 net::Awaitable<Answer<void>> settle(const MemberContext* context, base::Term term) {
   Proposer proposer(*context, term);
   auto answer = co_await proposer.propose(kv::encode_command(kv::TxnRequest{}));

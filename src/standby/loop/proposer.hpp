@@ -1,5 +1,5 @@
-// Proposer: puts the commands of one term's leader into the log, in their order, with several under way. A command is appended by
-// that leader or by none. The first failure ends it. The replica's thread.
+// Proposer appends a leader's commands to the log in order, with several in flight. A command is appended by the leader
+// of the given term or not at all. A Proposer is not used further after a failure. It runs on the replica's thread.
 #pragma once
 
 #include <deque>
@@ -15,13 +15,14 @@ class Proposer {
  public:
   Proposer(const MemberContext& context, base::Term term) : context_(context), term_(term) {}
 
-  // Waits while too much is under way. A failure may be that of an earlier command.
+  // Proposes a command without waiting for it to be applied. It first waits if too many commands or bytes are in
+  // flight. A returned failure may belong to an earlier command.
   net::Awaitable<Answer<void>> add(std::string command);
-  // Until all are applied.
+  // Waits until all commands in flight are applied.
   net::Awaitable<Answer<void>> finish();
-  // One command by itself. While the log has no room for it, it is proposed again.
+  // Proposes a single command and waits until it is applied. It retries while the log has no room for the command.
   net::Awaitable<Answer<void>> propose(std::string command);
-  // A revision has not followed from the keys.
+  // Returns whether the store has refused a revision of the source because it does not follow from the standby's keys.
   [[nodiscard]] bool has_met_contradiction() const { return has_met_contradiction_; }
 
  private:
@@ -39,7 +40,7 @@ class Proposer {
   bool has_met_contradiction_ = false;
 };
 
-// Of action::Settle.
+// Carries out action::Settle: waits until every earlier proposal is either applied or will never be applied.
 net::Awaitable<Answer<void>> settle(const MemberContext* context, base::Term term);
 
 }  // namespace whitewater::standby

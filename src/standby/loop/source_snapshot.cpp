@@ -17,19 +17,21 @@ namespace {
 
 namespace pb = ::etcdserverpb;
 
-// A Whitewater reads its whole store before it sends the first byte.
+// The timeout for the first bytes of a snapshot. It is long because a Whitewater source reads its whole store before it
+// sends anything.
 constexpr base::Duration first_bytes_patience = base::seconds(600);
 constexpr base::Duration snapshot_patience = base::seconds(30);
 constexpr base::Duration source_look_interval = base::seconds(1);
 constexpr std::size_t spool_write_bytes = 1UL << 20;
-// The member's own log and store go on meanwhile.
+// The disk space that a snapshot download must leave free, because the member's own log and store keep growing
+// meanwhile.
 constexpr std::uint64_t spool_reserve_bytes = 64UL << 20;
 constexpr base::Duration step_poll_interval = base::milliseconds(1);
 constexpr base::Duration persist_patience = base::seconds(30);
 
 struct GivenUp {};
 
-// Hands one command at a time from the worker to the replica's thread.
+// Passes one command at a time from the worker thread to the replica's thread.
 class StepPipe {
  public:
   void put(std::string command) {
@@ -82,13 +84,14 @@ class SnapshotJob {
   const MemberContext& context_;
   SnapshotWork& work_;
   backup::Progress progress_ = std::bind_front(&SnapshotJob::note, this);
-  std::uint64_t cluster_ = 0;  // whose snapshot it is
+  std::uint64_t cluster_ = 0;  // The id of the cluster that sent the snapshot.
   base::UniqueFd spool_;
   std::string unwritten_;
   std::unique_ptr<backup::SnapshotFile> file_;
   std::unique_ptr<kv::BackendView> own_;
   LoadOrder order_;
-  std::optional<Answer<void>> plan_end_;  // the replica's thread alone
+  // The result of plan_load(), once it has returned. Only the replica's thread accesses it.
+  std::optional<Answer<void>> plan_end_;
   StepPipe pipe_;
   net::WorkerThread worker_{"standby-load"};
 };
@@ -100,7 +103,8 @@ void SnapshotJob::note(const char* step, std::uint64_t done_bytes, std::uint64_t
   work_.total_bytes.store(total_bytes, std::memory_order_relaxed);
 }
 
-// A snapshot that is damaged, or a full volume, must not end the member.
+// Runs `work` on the worker thread, and turns a fatal error into a Failure. A damaged snapshot or a full volume must
+// not stop the member.
 net::Awaitable<Answer<void>> SnapshotJob::on_worker(std::function<void()> work) {
   try {
     co_await worker_.run(std::move(work), [this] { pipe_.close(); });
@@ -135,7 +139,7 @@ net::Awaitable<Answer<void>> SnapshotJob::receive(Connection* connection) {
     if (!has_come && call->end() && call->end()->code == 0U) co_return co_await write_out(0);
     if (!has_come) co_return has_come.error();
     if (!*has_come) {
-      // A member that refuses an expired token lives too.
+      // Check that the source's member is still alive. A refusal of an expired token also proves that.
       const auto seen = co_await connection->sight(nullptr, net::now() + snapshot_patience);
       if (!seen && !seen.error().wants_login) co_return seen.error();
       continue;
@@ -150,8 +154,8 @@ net::Awaitable<Answer<void>> SnapshotJob::receive(Connection* connection) {
   co_return Failure{Failure::Kind::unknown, "the source has stopped sending its snapshot"};
 }
 
-// Over a connection of its own, so that the watch and the clients' calls do not wait behind it. The look at the source
-// judges the alarms.
+// Downloads the source's snapshot over a separate connection, so that it does not delay the watch and the forwarded
+// requests. A CORRUPT alarm in the snapshot is ignored here, because the leader's poll of the source checks the alarms.
 net::Awaitable<Answer<void>> SnapshotJob::save() {
   note("saving the snapshot", 0, 0);
   Link link(context_.link);

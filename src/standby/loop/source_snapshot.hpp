@@ -1,5 +1,6 @@
-// The two actions that need the source's snapshot. It is saved into a file without a name on the store's volume, which is gone
-// however the action ends. The thread `standby-load` writes and reads it. Called on the replica's thread.
+// The two actions that need a snapshot of the source: loading it, and fetching its users. The snapshot is saved to an
+// unnamed file on the store's volume, which disappears however the action ends. The functions are called on the
+// replica's thread, and the thread `standby-load` writes and reads the file.
 #pragma once
 
 #include <atomic>
@@ -9,9 +10,10 @@
 
 namespace whitewater::standby {
 
-// Written by either thread. The three need not be of the same moment.
+// The progress of a snapshot download or load. Both the replica's thread and the worker thread write it. The three
+// fields are updated separately, so they may be from different moments.
 struct SnapshotWork {
-  std::atomic<const char*> step = nullptr;  // null: there is none
+  std::atomic<const char*> step = nullptr;  // The name of the current step, or null if no snapshot is being processed.
   std::atomic<std::uint64_t> done_bytes = 0;
   std::atomic<std::uint64_t> total_bytes = 0;
 };

@@ -20,7 +20,7 @@ bool asks_for_login(const api::Status& status) {
   return std::ranges::any_of(login_errors, [&](api::Error error) { return says(status, error); });
 }
 
-// The source's words reach the log and the terminal.
+// Escapes unprintable bytes, because the source's error messages end up in the log and on the operator's terminal.
 std::string printable(std::string_view text) {
   return base::hex_escaped(text, [](unsigned char c) { return c >= ' ' && c <= '~'; });
 }
@@ -55,11 +55,11 @@ void Connection::set_token(std::string token) {
   wants_login_ = false;
 }
 
-// With "hasleader" a member without a leader refuses at once, and before it proposes anything.
+// The "hasleader" metadata makes a member without a leader refuse the call at once, before it proposes anything.
 std::unique_ptr<Connection::Call> Connection::open(std::string_view method, std::span<const std::string> messages,
                                                    Call::Form form) const {
   Call::Metadata metadata{{"hasleader", "true"}};
-  // Older releases of etcd refuse a login that comes with an expired token.
+  // Authenticate is sent without the token, because older etcd releases refuse a login that carries an expired one.
   if (!token_.empty() && !method.ends_with("/Authenticate")) metadata.emplace_back("token", token_);
   return std::make_unique<Call>(channel_, method, metadata, messages, form);
 }
@@ -89,7 +89,8 @@ Failure Connection::failure_of(const std::optional<net::GrpcEnd>& end) {
           "the source " + name_ + " does not serve: " + printable(status.message), status};
 }
 
-// The reason is the text of an error, which may have its code before it. The next watch follows a new login.
+// Classifies the reason for which the source cancelled a watch. The reason is an error message, possibly prefixed with
+// its code. After a token error, the connection logs in again before the next watch.
 Failure Connection::failure_of_watch(const std::string& cancel_reason) {
   const auto is_cause = [&](api::Error error) { return cancel_reason.ends_with(api::error_row(error).message); };
   if (!token_.empty() && std::ranges::any_of(login_errors, is_cause)) {
@@ -118,7 +119,7 @@ net::Awaitable<Answer<void>> Connection::read(Call* call, Message* response, bas
   co_return Answer<void>();
 }
 
-// It waits for the call's end too, because a client that cancels makes the source log that.
+// This also waits for the end of the call, because the source logs a message if a client cancels a call.
 net::Awaitable<Answer<std::string>> Connection::read_last(Call* call, Message* response, base::Instant deadline) {
   const base::Instant began = net::now();
   auto message = co_await call->next(deadline);
@@ -171,7 +172,8 @@ net::Awaitable<Answer<Sighting>> Connection::sight(pb::StatusResponse* status, b
   if (sighting.cluster == 0) co_return failure_of(net::GrpcEnd{{}, "its answer names no cluster"});
   if (status == nullptr) co_return sighting;
   if (auto asked = co_await ask_status(status, std::max(deadline, soon())); !asked) co_return asked.error();
-  // A proxy may have asked another member.
+  // The Raft index counts only if the same member served the read. A proxy may have sent the two requests to different
+  // members.
   if (status->header().member_id() == read.header().member_id()) sighting.index = status->raftindex();
   co_return sighting;
 }

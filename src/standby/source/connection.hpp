@@ -1,5 +1,5 @@
-// Connection: calls to one member of the source, and what their failures mean. It ends when nobody holds it any more. Reactor
-// thread.
+// Connection makes gRPC calls to one member of the source, and classifies their failures. It is closed when its last
+// owner releases it. It runs on the reactor thread.
 #pragma once
 
 #include <memory>
@@ -22,8 +22,8 @@ namespace whitewater::standby {
 
 using Message = google::protobuf::MessageLite;
 
-// How long the source may take to answer. A member that takes longer is given up for the next. But all members of a loaded source
-// are slow, so each slow answer lengthens it for a while.
+// The adaptive timeout for requests to the source. If a member of the source exceeds it, the standby moves on to the
+// next member. All members of an overloaded source are slow, so each slow response raises the timeout for a while.
 class Patience {
  public:
   static constexpr base::Duration shortest = base::seconds(2);
@@ -63,25 +63,30 @@ class Connection {
                                            Call::Form form) const;
   [[nodiscard]] std::unique_ptr<Call> open(std::string_view method, const Message& request,
                                            Call::Form form = Call::Form::single) const;
-  // The call's next message. Its end is a failure too, and retires a connection that may be the cause.
+  // Reads the next message of the gRPC call. The end of the call counts as a failure too. If the connection may have
+  // caused a failure, it is marked as unusable.
   net::Awaitable<Answer<void>> read(Call* call, Message* response, base::Instant deadline);
-  // The same for a call with one answer. Without `response` it is not parsed.
+  // Reads the response of a unary gRPC call, and handles failures like read(). If `response` is null, it returns the
+  // unparsed bytes.
   net::Awaitable<Answer<std::string>> read_last(Call* call, Message* response, base::Instant deadline);
-  // The same without a deadline that means anything. False: nothing has come for this long.
+  // Reads the next message like read(), except that a timeout is not a failure. Returns false if nothing has arrived
+  // within `time`.
   net::Awaitable<Answer<bool>> poll(Call* call, Message* response, base::Duration time);
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response,
                                    base::Instant deadline);
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response);
-  // As a transaction, so that every Range in the source's metrics is a client's. Older releases of etcd refuse all transactions
-  // while they are over their quota; then it is a Range.
+  // Reads a range inside a transaction, so that every Range request in the source's metrics belongs to a client. It
+  // falls back to a plain Range request if necessary, because older etcd releases refuse all transactions while they
+  // are over their quota.
   net::Awaitable<Answer<void>> range(const etcdserverpb::RangeRequest* request, etcdserverpb::RangeResponse* response,
                                      base::Instant deadline);
-  // Without `status` it has no index.
+  // Makes a linearizable read to learn the source's cluster id and revision. If `status` is not null, it also fetches
+  // the member's status, which supplies the Raft index.
   net::Awaitable<Answer<Sighting>> sight(etcdserverpb::StatusResponse* status, base::Instant deadline);
-  // Also of a member without a leader.
+  // Fetches the member's status. This works even if the member has no leader.
   net::Awaitable<Answer<void>> ask_status(etcdserverpb::StatusResponse* status, base::Instant deadline);
 
-  // Nothing: the deadline has passed.
+  // Classifies the way in which a gRPC call ended. `end` is nullopt if the deadline has passed.
   [[nodiscard]] Failure failure_of(const std::optional<net::GrpcEnd>& end);
   [[nodiscard]] Failure failure_of_watch(const std::string& cancel_reason);
   [[nodiscard]] Failure malformed_answer();

@@ -14,7 +14,7 @@ namespace {
 namespace pb = ::etcdserverpb;
 using Kind = Failure::Kind;
 
-// The source checks a password with bcrypt.
+// The extra time that a login may take, because the source checks the password with bcrypt.
 constexpr base::Duration login_patience = base::seconds(3);
 
 Failure unreachable(const std::string& name, const std::string& why, bool is_absent) {
@@ -39,7 +39,8 @@ net::Awaitable<Answer<std::vector<SourceAddress>>> Link::resolve(options::Source
   if (places->empty()) co_return unreachable(describe(endpoint), "its name has no address", true);
   std::vector<SourceAddress> addresses;
   for (const net::Endpoint& place : *places) addresses.push_back({endpoint, place});
-  // DNS rotates them, so the next address by number could be the one that has just failed.
+  // Sort the addresses, because DNS rotates them. Otherwise the next index could point to the address that has just
+  // failed.
   std::ranges::sort(addresses, std::less(), &SourceAddress::place);
   co_return addresses;
 }
@@ -96,7 +97,7 @@ net::Awaitable<Connected> Link::connect_to(SourceAddress address) {
   Connected connected = co_await dial(std::move(address));
   if (!connected) co_return connected;
   Connection* connection = connected->get();
-  // Whatever fails here, the caller's own request has not left.
+  // The caller's own request has not been sent yet, so a failure with an unknown outcome is reported as `unreachable`.
   const auto before_request = [&](Failure failure) {
     if (failure.kind != Kind::unknown) return failure;
     failure.kind = Kind::unreachable;
@@ -108,7 +109,8 @@ net::Awaitable<Connected> Link::connect_to(SourceAddress address) {
   pb::StatusResponse status;
   const auto sighting = co_await connection->sight(&status, connection->soon());
   if (!sighting && says(sighting.error().status, api::Error::no_leader)) {
-    // A standby that follows itself refuses the read in this way. Its status tells who it is.
+    // If the endpoint leads to this standby itself, the read fails with "no leader". The cluster id in the status
+    // reveals that case.
     (void)co_await connection->ask_status(&status, connection->soon());
     if (status.header().cluster_id() == expected.own_cluster.value) co_return own_cluster_as_source();
   }
@@ -118,7 +120,8 @@ net::Awaitable<Connected> Link::connect_to(SourceAddress address) {
   co_return connected;
 }
 
-// The next call goes on where this one has ended, so that no address is left out for lack of time.
+// Tries the source's addresses in turn until one works. The next call resumes where this one stopped, so that the
+// deadline does not keep any address from ever being tried.
 net::Awaitable<Connected> Link::connect_anew(base::Instant deadline) {
   const auto& endpoints = context_.source.endpoints;
   std::optional<Failure> worst;
@@ -141,7 +144,8 @@ net::Awaitable<Connected> Link::connect_anew(base::Instant deadline) {
 }
 
 net::Awaitable<Connected> Link::connect(base::Instant deadline) {
-  // A connection from before the first load may lead to another cluster than the one that was loaded.
+  // The cluster id is checked again, because a connection from before the first load may lead to a different cluster
+  // than the one that was loaded.
   const auto is_good = [&] {
     const std::uint64_t followed = connection_ ? context_.expectation().mark.cluster : 0;
     return connection_ && connection_->is_usable() && (followed == 0 || followed == connection_->cluster());
@@ -158,7 +162,7 @@ net::Awaitable<Connected> Link::connect(base::Instant deadline) {
     is_connecting_ = false;
     connected_.wake_all();
   });
-  // The watch and the calls under way keep their connection.
+  // Log in again on the existing connection if possible, so that the watch and the calls in flight can keep using it.
   if (const auto kept = is_good() ? connection_ : nullptr; kept && !context_.source.password_file.empty()) {
     if (co_await log_in(kept.get())) co_return kept;
   }

@@ -1,6 +1,6 @@
-// Link: the connection of a standby's member to its source. It tries every address of every endpoint in turn, logs in, and makes
-// sure that the source is the one that the store has followed. No call goes over a connection of connect() that has not passed
-// judge_source(). Reactor thread.
+// Link manages the connection from a member of a standby to its source. It tries every address of every endpoint in
+// turn, logs in, and verifies that the cluster which answers is the one that the store has followed. connect() returns
+// only connections that have passed judge_source(). It runs on the reactor thread.
 #pragma once
 
 #include <functional>
@@ -17,12 +17,13 @@ namespace whitewater::standby {
 
 struct LinkContext {
   options::Source source;
-  net::TaskGroup& tasks;  // outlives every Link
+  net::TaskGroup& tasks;  // This group must outlive every Link.
   std::function<net::Awaitable<base::Result<std::vector<net::Endpoint>>>(base::HostPort)> resolve;
   std::function<Expectation()> expectation;
-  // Reads the files of the options, each time anew so that renewed ones are used, and parses long answers.
+  // The thread that parses long responses and reads the certificate and password files. It reads the files on every
+  // use, so that renewed ones take effect.
   std::shared_ptr<net::WorkerThread> worker = std::make_shared<net::WorkerThread>("standby-link");
-  // The client URLs of all members of the source, as it has last listed them to a leader.
+  // The client URLs of all members of the source, from the last member list that a leader of the standby fetched.
   std::shared_ptr<std::vector<std::string>> advertised = std::make_shared<std::vector<std::string>>();
 };
 
@@ -34,14 +35,14 @@ struct SourceAddress {
 
 class Link {
  public:
-  // `context` outlives it.
+  // `context` must outlive the Link.
   explicit Link(const LinkContext& context) : context_(context) {}
 
-  // The one that is usable, or a new one.
+  // Returns the current connection if it is usable, and otherwise opens a new one.
   net::Awaitable<Connected> connect(base::Instant deadline);
   net::Awaitable<Connected> connect() { return connect(patience_->deadline()); }
-  // Runs `work(connection)`, and once more if the source has asked for a new login, which it does before it does anything.
-  // A failure to connect has no status.
+  // Runs `work(connection)`, and retries it once if the source demands a new login. The retry is safe because the
+  // source checks the token before it acts. If connecting fails, the Failure has no gRPC status.
   template <class Work, class Result = typename std::invoke_result_t<Work&, Connection*>::value_type>
   net::Awaitable<Result> use(Work work) {
     for (bool is_last = false;; is_last = true) {
@@ -52,28 +53,31 @@ class Link {
       if (answer || is_last || !answer.error().wants_login) co_return answer;
     }
   }
-  // A client's request and its answer. It is sent again only if the source has certainly done nothing with it. It is refused
-  // if it would get the standby's login although the client has needed none.
+  // Forwards a client's request to the source, and reads the response. The request is retried only if the source has
+  // certainly not acted on it. It is refused if the source has auth enabled and the standby does not yet, because an
+  // unauthenticated client would then act with the standby's login.
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response,
                                    base::Instant deadline);
-  // Calls that are under way go on.
+  // Drops the current connection. Calls that are in flight on it continue.
   void disconnect() { connection_.reset(); }
   [[nodiscard]] bool has_token() const { return connection_ && connection_->has_token(); }
-  // The next call finds out whether the source still has auth enabled.
+  // Makes the next request log in again, which reveals whether the source still has auth enabled.
   void ask_for_login() {
     if (connection_) connection_->ask_for_login();
   }
   [[nodiscard]] bool reads_by_range() const { return connection_ && connection_->reads_by_range(); }
   [[nodiscard]] const LinkContext& context() const { return context_; }
 
-  // The steps of connect(), for those who want one member of the source, whatever it holds.
+  // Resolves an endpoint to its addresses. This function and the next four are the steps of connect(). They are public
+  // for callers that need a particular member of the source, whatever data it holds.
   net::Awaitable<Answer<std::vector<SourceAddress>>> resolve(options::SourceEndpoint endpoint) const;
-  // Null for an endpoint without TLS.
+  // Returns the TLS context for `endpoint`, or null if the endpoint does not use TLS.
   net::Awaitable<Answer<net::SharedContext>> tls_for(options::SourceEndpoint endpoint, bool offers_http2) const;
   net::Awaitable<Connected> dial(SourceAddress address) const;
-  // With the options' password. Nothing: auth is not enabled at the source.
+  // Logs in with the configured user and password. Returns the token, or nullopt if the source does not have auth
+  // enabled.
   net::Awaitable<Answer<std::optional<std::string>>> authenticate(Connection* connection) const;
-  // Does nothing without a password.
+  // Logs in and stores the token in the connection. It does nothing if no password is configured.
   net::Awaitable<Answer<void>> log_in(Connection* connection) const;
 
  private:
@@ -84,7 +88,7 @@ class Link {
   std::shared_ptr<Patience> patience_ = std::make_shared<Patience>();
   std::shared_ptr<Connection> connection_;
   std::size_t next_endpoint_ = 0;
-  std::size_t next_address_ = 0;  // of that endpoint
+  std::size_t next_address_ = 0;  // The index of the next address to try among those of the endpoint `next_endpoint_`.
   bool is_connecting_ = false;
   Failure last_failure_{Failure::Kind::unreachable, "the source does not answer in time"};
   Waiters connected_;

@@ -21,10 +21,11 @@ constexpr std::size_t addresses_max = 64;
 constexpr std::size_t url_bytes_max = 300;
 constexpr base::Duration probe_time = base::seconds(4);
 constexpr std::size_t metrics_bytes_max = 8UL << 20;
-// It reads the whole database.
+// The timeout for a HashKV request, which makes the source read its whole database.
 constexpr base::Duration hash_patience = base::seconds(300);
 constexpr int comparisons_max = 3;
-// What etcd's gRPC takes beyond --max-request-bytes. Only a write is held to that flag itself.
+// The number of bytes that etcd's gRPC server accepts on top of --max-request-bytes. etcd enforces the exact value of
+// that flag only for writes.
 constexpr std::uint64_t grpc_overhead_bytes = 512UL << 10;
 
 template <class Item, class Visit>
@@ -35,7 +36,8 @@ net::Awaitable<void> visit_all(std::vector<Item> items, Visit visit) {
   co_await tasks.join();
 }
 
-// Finds the members of the source. `try_address` tells which one it has met there; zero: none.
+// Visits the members of the source by calling `try_address` for each address. The callback returns the id of the member
+// that it reached there, or zero if it reached none.
 class Round {
  public:
   using TryAddress = std::function<net::Awaitable<std::uint64_t>(SourceAddress)>;
@@ -46,10 +48,11 @@ class Round {
     return visit_all(std::move(endpoints), std::bind_front(&Round::try_endpoint, this));
   }
   net::Awaitable<void> try_advertised(const std::vector<std::string>& urls);
-  // Returns the names of the members that it has not met.
+  // Tries the configured endpoints, and then the advertised URLs of the remaining members. Returns the names of the
+  // members that it did not reach.
   net::Awaitable<std::vector<std::string>> try_all();
 
-  std::vector<std::string> unresolved;  // endpoints whose name may exist
+  std::vector<std::string> unresolved;  // The endpoints whose DNS lookup failed although their name may exist.
 
  private:
   net::Awaitable<void> try_endpoint(options::SourceEndpoint endpoint);
@@ -69,7 +72,9 @@ net::Awaitable<void> Round::try_endpoint(options::SourceEndpoint endpoint) {
 
 net::Awaitable<void> Round::try_one(SourceAddress address) { met_.insert(co_await try_address_(std::move(address))); }
 
-// The password goes neither without the TLS that the operator has chosen, nor to this machine by a member's default URL.
+// Returns whether a URL that the source advertises may be tried. It must match a configured endpoint in its use of TLS
+// and in being local or not. This keeps the password from being sent without the TLS that the operator chose, or to
+// this machine because a member advertises its default URL.
 bool Round::may_try(const options::SourceEndpoint& advertised) const {
   const auto is_local = [](const options::SourceEndpoint& one) {
     return base::is_loopback_host(one.address.host) || base::is_wildcard_host(one.address.host);
@@ -118,7 +123,8 @@ net::Awaitable<std::vector<std::string>> Round::try_all() {
   co_return missing;
 }
 
-// Any answer in gRPC counts, unless it names another cluster: a member without a leader cannot log anybody in.
+// Records in `reach` whether the source answers at `address`. Any gRPC response counts unless it comes from another
+// cluster. Errors count too, because a member without a leader cannot log anybody in.
 net::Awaitable<std::uint64_t> probe_address(Link* link, Reach* reach, SourceAddress address) {
   const std::string name = describe(address);
   const base::Instant deadline = net::now() + probe_time;
@@ -149,7 +155,7 @@ net::Awaitable<std::uint64_t> scrape_address(Link* link, Scrape* scrape, SourceA
   const auto reply = co_await client.call({.method = "GET", .target = "/metrics"});
   const auto metrics = reply && reply->status == 200 ? parse_metrics(reply->body) : std::nullopt;
   if (!metrics) co_return 0;
-  // grpc-proxy passes /metrics on to a member, and has its own here.
+  // Detect grpc-proxy. It forwards /metrics to a member, and serves its own metrics at /proxy/metrics.
   const auto of_proxy = co_await client.call({.method = "GET", .target = "/proxy/metrics"});
   scrape->is_behind_proxy |= of_proxy && of_proxy->status == 200;
   if (std::ranges::count(scrape->members, metrics->member, &SourceMetrics::member) == 0)
@@ -176,7 +182,8 @@ net::Awaitable<std::uint64_t> open_copy(Link* link, Copies* copies, SourceAddres
   co_return status.header().member_id();
 }
 
-// With a new login, because a token may have expired since the last call.
+// Reads the revision of one member of the source, and its hash at the revision `hashed` unless that is zero. It logs in
+// again first, because the token may have expired since the last request.
 net::Awaitable<void> read_copy(Link* link, kv::Revision hashed, Copy* copy) {
   Connection* connection = copy->connection.get();
   copy->facts.hash.reset();
@@ -207,7 +214,9 @@ net::Awaitable<void> compare_members(Link* link, std::vector<Copy*> copies, Audi
       "the keys of the source's members could not be compared: they run different releases, compact, or tell no hash");
 }
 
-// etcd tells no limit, so it is sent a transaction that is just over this cluster's. One that only compares changes nothing.
+// Returns whether the source accepts a transaction of the given size. etcd does not report its limits, so the caller
+// probes them with a transaction just over this cluster's limit. The transaction has only comparisons, so it changes
+// nothing.
 net::Awaitable<bool> takes_txn(Link* link, std::uint64_t ops, std::uint64_t value_bytes) {
   pb::TxnRequest request;
   for (std::uint64_t i = 0; i < ops; ++i) {
@@ -253,7 +262,8 @@ net::Awaitable<Reach> probe_source(const LinkContext* context) {
   Link link(*context);
   Reach reach{.knows_members = !context->advertised->empty(), .can_ask = !context->source.endpoints.empty()};
   Round round(link, std::bind_front(probe_address, &link, &reach));
-  // The source may advertise addresses of a network that this cluster never reaches, so their silence means nothing.
+  // At advertised addresses, only an answer counts. The source may advertise a network that this cluster can never
+  // reach, so silence there means nothing.
   Reach beyond;
   Round of_advertised(link, std::bind_front(probe_address, &link, &beyond));
   net::TaskGroup tasks(context->tasks.executor());

@@ -1,5 +1,6 @@
-// The questions for every member of the source, where all others go to one. A member is tried at each address of source_endpoints,
-// and else at the URLs that it advertises. None of these fails: each says what it could not find out. Reactor thread.
+// The queries that go to every member of the source, whereas all other requests go to just one. Each address of
+// source_endpoints is tried first. A member that is not found there is tried at the URLs that it advertises. These
+// functions never fail: their results state what they could not find out. They run on the reactor thread.
 #pragma once
 
 #include "standby/source/link.hpp"
@@ -10,12 +11,12 @@ struct OwnLimits {
   std::uint64_t txn_ops = 0;
   std::uint64_t request_bytes = 0;
   std::uint64_t quota_bytes = 0;
-  bool compacts = false;           // by itself
-  bool was_compacted = false;      // by the source
-  bool asks_certificates = false;  // of its clients, as the source does
+  bool compacts = false;           // Whether this cluster has automatic compaction enabled.
+  bool was_compacted = false;      // Whether the standby has copied a compaction from the source.
+  bool asks_certificates = false;  // Whether this cluster requires client certificates because the source does.
 };
 
-// Over connections of its own.
+// Tries every address of the source over new connections, and returns which of them answer.
 net::Awaitable<Reach> probe_source(const LinkContext* context);
 net::Awaitable<Scrape> scrape_source(Link* link);
 net::Awaitable<Audit> audit_source(const LinkContext* context, OwnLimits own);

@@ -42,7 +42,8 @@ pb::AlarmRequest corrupt_alarm(pb::AlarmRequest::AlarmAction action, std::uint64
   return request;
 }
 
-// Listing them takes an entry of etcd's log, so it is done only if the status names one.
+// Adds the source's CORRUPT alarms to `view`. Listing alarms costs an entry in etcd's log, so they are listed only if
+// the status mentions such an alarm.
 net::Awaitable<Answer<void>> add_alarms(Connection* connection, const pb::StatusResponse* status, SourceView* view) {
   const auto is_corrupt = [](const std::string& error) { return error.find("CORRUPT") != std::string::npos; };
   if (std::ranges::none_of(status->errors(), is_corrupt)) co_return Answer<void>();
@@ -55,10 +56,12 @@ net::Awaitable<Answer<void>> add_alarms(Connection* connection, const pb::Status
   co_return Answer<void>();
 }
 
-// Only a refused watch tells the compacted revision. One that is not refused would make etcd read its whole history, so a
-// read finds out first whether it will be.
+// Adds the source's compaction revision to `view` if it is beyond the standby's (`own`). etcd reveals that revision
+// only when it refuses a watch. A watch that it accepted would make it read its whole history, so a read first checks
+// that the watch will be refused.
 net::Awaitable<Answer<void>> add_compaction(Connection* connection, kv::Revision own, SourceView* view) {
-  if (own > view->sighting.revision) co_return Answer<void>();  // after a forced promotion
+  // The standby can be ahead of the source after a forced promotion.
+  if (own > view->sighting.revision) co_return Answer<void>();
   pb::RangeRequest range;
   range.set_key(std::string(1, '\0'));
   range.set_count_only(true);
@@ -81,7 +84,8 @@ net::Awaitable<Answer<void>> add_compaction(Connection* connection, kv::Revision
   co_return Answer<void>();
 }
 
-// etcd answers from the memory of the member, which the read before has brought up to date.
+// Adds the source's leases to `view`. etcd lists them from the member's local memory, so the caller must first make a
+// linearizable read to bring that member up to date.
 net::Awaitable<Answer<void>> add_leases(Link* link, Connection* connection, SourceView* view) {
   const auto call = connection->open("/etcdserverpb.Lease/LeaseLeases", pb::LeaseLeasesRequest());
   const auto bytes = co_await connection->read_last(call.get(), nullptr, connection->soon());
@@ -130,7 +134,8 @@ net::Awaitable<Answer<void>> list_roles(Connection* connection, SourceUsers* use
   co_return Answer<void>();
 }
 
-// etcd 3.4 has no AuthStatus. Only a login tells whether auth is enabled there.
+// Adds the state of the source's users and roles to `view`. etcd 3.4 has no AuthStatus method, so only a login attempt
+// reveals whether it has auth enabled.
 net::Awaitable<Answer<void>> add_users(Link* link, Connection* connection, bool is_thorough, SourceView* view) {
   if (!view->version.starts_with("3.4.")) {
     const pb::AuthEmptyRequest request;
@@ -160,7 +165,8 @@ net::Awaitable<Answer<SourceView>> view_of(Link* link, action::Look look, Connec
   co_return view;
 }
 
-// etcd 3.4 and 3.5 can list the alarm and take writes all the same, so a write has to prove the fence. It changes nothing.
+// Returns whether the source refuses writes, by deleting an empty range, which changes nothing. Only a write proves the
+// fence, because etcd 3.4 and 3.5 can list the alarm and still accept writes.
 net::Awaitable<Answer<bool>> refuses_writes(Connection* connection) {
   pb::DeleteRangeRequest nothing;
   nothing.set_key("b");
@@ -170,7 +176,8 @@ net::Awaitable<Answer<bool>> refuses_writes(Connection* connection) {
   co_return !written;
 }
 
-// The status names the alarms, and takes no entry of the source's log.
+// Checks the source's fence through the Status method. It reports the alarms too, and unlike the Alarm method it adds
+// no entry to the source's log.
 net::Awaitable<Answer<FenceView>> fence_view_of(Link* link, action::LookAtFence look, Connection* connection) {
   pb::StatusResponse status;
   const auto sighting = co_await judged_sight(link, connection, &status);
@@ -185,7 +192,7 @@ net::Awaitable<Answer<FenceView>> fence_view_of(Link* link, action::LookAtFence 
     if (!refuses) co_return refuses.error();
     view.is_fenced = *refuses;
   }
-  // A lifted fence does not wait for a long list.
+  // If the fence is missing, skip the lease list, so that a long list does not delay raising the fence again.
   if (!view.is_fenced || !look.lists_leases) co_return view;
   SourceView listed;
   if (auto added = co_await add_leases(link, connection, &listed); !added) co_return added.error();
@@ -230,7 +237,8 @@ net::Awaitable<Answer<void>> change_alarm(pb::AlarmRequest::AlarmAction action, 
   co_return failure;
 }
 
-// An alarm that etcd lists without effect is raised anew.
+// Raises the CORRUPT alarm, and checks that the source refuses writes. If etcd lists the alarm but still accepts
+// writes, the alarm is cleared and raised once more.
 net::Awaitable<Answer<void>> fence(std::uint64_t id, Connection* connection) {
   for (const bool is_first : {true, false}) {
     Answer<void> changed =

@@ -1,4 +1,5 @@
-// The questions that a standby asks its source, and the fence. Each takes a few calls of etcd's API. Reactor thread.
+// The functions that query a standby's source, and that raise or lift its fence. Each makes a few calls to etcd's API.
+// They run on the reactor thread.
 #pragma once
 
 #include <vector>
@@ -8,11 +9,11 @@
 
 namespace whitewater::standby {
 
-// Of a linearizable read, and judged.
+// Returns the source's revision from a linearizable read, after judge_source() has accepted the response.
 net::Awaitable<Answer<kv::Revision>> ask_revision(Link* link);
 net::Awaitable<Answer<SourceView>> look_at_source(Link* link, action::Look look);
 net::Awaitable<Answer<FenceView>> look_at_fence(Link* link, action::LookAtFence look);
-// Linearizable, like the next.
+// Returns the ids of the source's leases. This function and ask_lease_times() are linearizable.
 net::Awaitable<Answer<std::vector<kv::LeaseId>>> list_leases(Link* link);
 net::Awaitable<Answer<std::vector<LeaseTime>>> ask_lease_times(Link* link, std::vector<kv::LeaseId> ids);
 

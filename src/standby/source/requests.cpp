@@ -66,7 +66,7 @@ void fill(const kv::TxnRequest& from, pb::TxnRequest& to) {
   for (const kv::RequestOp& operation : from.failure) fill(operation, *to.add_failure());
 }
 
-// The standby's member waits for its own records.
+// The `physical` flag is not forwarded. The standby's member waits for the removal of its own records instead.
 void fill(const kv::CompactionRequest& from, pb::CompactionRequest& to) { to.set_revision(from.revision); }
 
 void fill(const kv::GrantLease& from, pb::LeaseGrantRequest& to) {
@@ -130,7 +130,7 @@ net::Awaitable<Answer<kv::CommandResponse>> call_source(Link* link, std::string_
   co_return kv::CommandResponse(take(response));
 }
 
-// Renewing twice does no harm, so every failure is one after which the caller may ask again.
+// Forwards lease renewals to the source. Renewing twice does no harm, so every failure is reported as retryable.
 net::Awaitable<Answer<kv::CommandResponse>> renew_at_source(const kv::RenewLeases* renew, base::Instant deadline,
                                                             Connection* connection) {
   std::vector<std::string> requests;
@@ -140,7 +140,8 @@ net::Awaitable<Answer<kv::CommandResponse>> renew_at_source(const kv::RenewLease
     requests.push_back(request.SerializeAsString());
   }
   const auto call = connection->open("/etcdserverpb.Lease/LeaseKeepAlive", requests, Connection::Call::Form::stream);
-  // A proxy answers in any order, and once for a lease that it is asked about twice.
+  // The responses are matched by lease id. A proxy responds in any order, and only once for a lease that is requested
+  // twice.
   std::map<kv::LeaseId, std::int64_t> ttls;
   for (const std::size_t count = std::set(renew->ids.begin(), renew->ids.end()).size(); ttls.size() < count;) {
     pb::LeaseKeepAliveResponse response;

@@ -1,4 +1,5 @@
-// The store's requests as calls to the source, and the source's pairs as the store's. Reactor thread.
+// Sends the store's request types to the source as gRPC calls, and converts the source's responses to the store's
+// types. The functions run on the reactor thread.
 #pragma once
 
 #include <vector>
@@ -11,7 +12,8 @@ class WatchResponse;
 
 namespace whitewater::standby {
 
-// A put, a deletion, a transaction, a compaction, a grant, a revocation or renewals. Sent at most once.
+// Forwards a put, deletion, transaction, compaction, lease grant, lease revocation or batch of renewals to the source.
+// The command is never resent once the source may have acted on it.
 net::Awaitable<Answer<kv::CommandResponse>> write_at_source(Link* link, const kv::Command* command,
                                                             base::Instant deadline);
 net::Awaitable<Answer<kv::RangeResponse>> read_at_source(Link* link, const kv::RangeRequest* request,

@@ -1,4 +1,5 @@
-// Waiters: coroutines that each wait for a number to be reached, or for any change. Reactor thread; outlives them.
+// Waiters is a queue of coroutines, each of which waits until a number (such as a revision) is reached, or for any
+// change. It is used on the reactor thread, and must outlive the waiting coroutines.
 #pragma once
 
 #include <boost/asio/this_coro.hpp>
@@ -13,7 +14,8 @@ class Waiters {
  public:
   static constexpr std::int64_t any_change = INT64_MAX;
 
-  // Returns at the deadline at the latest. The caller looks again at what it waits for.
+  // Waits until wake_upto() reaches `number` or the deadline passes. The caller must check its condition again
+  // afterwards.
   net::Awaitable<void> wait(std::int64_t number, base::Instant deadline) {
     net::Event woken(co_await boost::asio::this_coro::executor);
     struct Place {

@@ -21,7 +21,8 @@ pb::WatchRequest watch_of_all_keys(kv::Revision from) {
   return request;
 }
 
-// Whole fields of a message are a message too.
+// Returns the length of the prefix of `bytes` that consists of complete protobuf fields. Such a prefix can be parsed as
+// a message by itself.
 std::size_t size_of_whole_fields(std::string_view bytes) {
   std::size_t size = 0;
   for (std::string_view rest = bytes; base::take_field(rest);) size = bytes.size() - rest.size();

@@ -1,5 +1,6 @@
-// SourceWatch: the watch of all the source's keys. etcd takes minutes to cut a large revision into fragments, so it asks for none.
-// It cuts the responses itself as their bytes arrive, which also bounds its memory and each turn of the reactor. Reactor thread.
+// SourceWatch is the watch of all the source's keys. It does not request fragments, because etcd takes minutes to
+// fragment a large revision. Instead it splits each response itself as the bytes arrive, which also bounds its memory
+// and its work in each reactor iteration. It runs on the reactor thread.
 #pragma once
 
 #include "standby/source/connection.hpp"
@@ -8,22 +9,23 @@ namespace whitewater::standby {
 
 struct WatchedChanges {
   std::vector<kv::Change> changes{};
-  bool is_fragment = false;    // their last revision may go on
-  kv::Revision compacted = 0;  // not zero: the watch has ended for that
+  bool is_fragment = false;  // Whether more changes of the last revision may follow.
+  // If not zero, the source has cancelled the watch because it has compacted up to this revision.
+  kv::Revision compacted = 0;
 };
 
 class SourceWatch {
  public:
   SourceWatch(std::shared_ptr<Connection> connection, kv::Revision from);
 
-  // Nothing: no bytes have come for this long.
+  // Returns the next changes, or nullopt if no bytes have arrived within `time`.
   net::Awaitable<Answer<std::optional<WatchedChanges>>> next(base::Duration time);
 
  private:
   std::shared_ptr<Connection> connection_;
   std::unique_ptr<Connection::Call> call_;
-  std::string unparsed_;       // the beginning of a field
-  bool is_continued_ = false;  // the source has called the present response a fragment
+  std::string unparsed_;       // The received bytes of a protobuf field that is still incomplete.
+  bool is_continued_ = false;  // Whether the source has marked the response that is being received as a fragment.
 };
 
 }  // namespace whitewater::standby
