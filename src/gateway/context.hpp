@@ -1,4 +1,5 @@
-// What the head of a request says about its call, the same for gRPC and for HTTP. Any thread.
+// This file derives a request's context from its header fields, in the same way for gRPC and HTTP. Any thread may call
+// it.
 #pragma once
 
 #include <memory>
@@ -8,8 +9,8 @@
 
 namespace whitewater::gateway {
 
-// The caller, its deadline, and whether it requires a leader. A request of another site's page gets no identity from the
-// connection's certificate.
+// Returns the request's caller, its deadline, and whether it requires a leader. If a browser sends the request on
+// behalf of another site's page, the connection's client certificate is not used as the caller's identity.
 [[nodiscard]] service::CallContext context_of(const net::HttpHeaders& headers,
                                               std::shared_ptr<const net::Origin> origin);
 

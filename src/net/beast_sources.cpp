@@ -1,4 +1,5 @@
-// The sources of Beast's HTTP parser, compiled once. boost/beast/src.hpp would add WebSocket, which needs a reactor's Asio.
+// This file compiles the sources of Beast's HTTP parser once. It does not include boost/beast/src.hpp, because that
+// would add WebSocket, which needs an Asio that is compiled for a particular backend.
 #define BOOST_BEAST_SOURCE
 #include <boost/beast/core/detail/config.hpp>
 #include <boost/beast/core/detail/impl/temporary_buffer.ipp>

@@ -1,5 +1,6 @@
-// BufferAccount: counts the buffers of a client's connection, those of TLS included, in the share of the clients, and says
-// whether they may grow. Owned by the handler of the connection; the connection's thread.
+// BufferAccount charges the buffers of one client connection, including its TLS buffers, to the memory budget of all
+// clients (ClientShare). It also reports whether the buffers may grow. The connection's handler owns it and uses it on
+// the connection's thread.
 #pragma once
 
 #include "net/client_share.hpp"
@@ -9,19 +10,21 @@ namespace whitewater::net {
 
 class BufferAccount {
  public:
-  // Both outlive it; `share` may be null.
+  // `share` and `stream` must outlive this object. `share` may be null.
   BufferAccount(ClientShare* share, Stream& stream)
       : share_(share), tls_(stream.tls()), memory_(share, stream.origin(), ClientShare::Use::connection) {}
 
   [[nodiscard]] bool may_grow() const { return share_ == nullptr || share_->has_spare_room(); }
-  // For the parts of the connection's calls.
+  // Returns the connection's memory reservation, from which the reservations of its requests are constructed.
   [[nodiscard]] const ClientShare::Part& part() const { return memory_; }
-  // `own_bytes`: what the handler's buffers take now.
+  // Updates the memory that is charged to this connection. `own_bytes` is the current size of the handler's buffers, to
+  // which the function adds the TLS buffers.
   void count(std::size_t own_bytes) {
     memory_.hold(own_bytes + (tls_ != nullptr ? tls_->buffer_bytes() : 0));
     if (tls_ != nullptr) tls_->set_may_grow(may_grow());
   }
-  // After the last write of a burst: frees what the burst has grown, `output` too.
+  // Frees the memory by which `output` and the TLS buffers have grown during a burst of writes. Call it after the last
+  // write of the burst.
   void trim(std::string& output) {
     if (output.capacity() > kept_output_bytes_max) std::string().swap(output);
     if (tls_ != nullptr) tls_->trim();

@@ -1,5 +1,6 @@
-// ByteSource: a message that is made as its client takes it, so that a slow client holds no copy of it. Pure; owned by
-// the coroutine that writes the message. Knows no encoding.
+// ByteSource produces the bytes of a message on demand, as the client receives them, so that no full copy of the
+// message is kept for a slow client. It does no I/O and is independent of the encoding. The coroutine that writes the
+// message owns it.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +13,8 @@ namespace whitewater::net {
 
 class ByteSource {
  public:
-  // Returns the next bytes, valid until its next call; none at the end, however often it is called.
+  // A function that returns the next bytes of the message, which stay valid until its next call. After the end of the
+  // message, every call returns an empty view.
   using Next = std::function<std::string_view()>;
   explicit ByteSource(Next next) : next_(std::move(next)) {}
 
@@ -20,14 +22,15 @@ class ByteSource {
     if (rest_.empty()) rest_ = next_();
     return !rest_.empty();
   }
-  // Copies up to `size_bytes`; fewer only at the end.
+  // Copies the next `size_bytes` of the message to `to`, and returns how many bytes it copied. It copies fewer only at
+  // the end of the message.
   std::size_t read(char* to, std::size_t size_bytes) {
     std::size_t copied = 0;
     while (copied < size_bytes && has_more())
       copied += take(size_bytes - copied).copy(to + copied, size_bytes - copied);
     return copied;
   }
-  // Appends until `out` has `size_bytes`, or the source ends.
+  // Appends bytes to `out` until `out` is `size_bytes` long or the message ends.
   void fill(std::string& out, std::size_t size_bytes) {
     while (out.size() < size_bytes && has_more()) out.append(take(size_bytes - out.size()));
   }

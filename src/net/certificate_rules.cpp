@@ -31,7 +31,8 @@ bool has_issued(X509* authority, X509* certificate, CertificateUse use, bool che
          keeps_name_constraints(certificate, authority);
 }
 
-// A certificate that has its authority's subject, and does not name that authority's key, looks self-signed to OpenSSL. cfssl makes such.
+// Returns true if a trusted CA with the same subject as the certificate has issued it. Such a certificate looks
+// self-signed to OpenSSL if it lacks an authority key identifier. cfssl creates certificates like this.
 bool is_issued_by_namesake(X509_STORE_CTX* check, CertificateUse use) {
   X509* certificate = X509_STORE_CTX_get0_cert(check);
   const bool checks_time =
@@ -62,8 +63,9 @@ bool is_usable_as(X509* certificate, CertificateUse use) {
 bool forgive_as_etcd(X509_STORE_CTX* check, CertificateUse use) {
   const int fault = X509_STORE_CTX_get_error(check);
   X509* certificate = X509_STORE_CTX_get_current_cert(check);
-  // Go looks only at the extended key usage, and not at the key usage or at Netscape's type. A certificate that is no authority but
-  // stands in the place of one is another fault, which stays.
+  // Go checks only the extended key usage, and ignores the key usage and the Netscape certificate type, so a purpose
+  // error is accepted if the extended key usage fits. A non-CA certificate that acts as an issuer causes a different
+  // error, which is not cleared.
   const bool is_forgiven = fault == X509_V_ERR_INVALID_PURPOSE
                                ? certificate != nullptr && is_usable_as(certificate, use)
                                : fault == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT && is_issued_by_namesake(check, use);

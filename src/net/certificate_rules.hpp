@@ -1,5 +1,6 @@
-// Where Go, and so etcd, judges a certificate differently from OpenSSL. A cluster that moves here keeps its certificates, so those that
-// etcd takes are taken too. The one exception is a weak key (docs/tls.md#certificates-that-etcd-takes). Any thread.
+// These functions cover the cases in which Go, and therefore etcd, validates a certificate differently from OpenSSL. A
+// cluster that migrates from etcd keeps its certificates, so Whitewater accepts the certificates that etcd accepts. The
+// only exception is a weak key (docs/tls.md#certificates-that-etcd-takes). Any thread may call these functions.
 #pragma once
 
 #include <openssl/types.h>

@@ -8,17 +8,20 @@
 namespace whitewater::net {
 namespace {
 
-constexpr std::size_t newcomer_bytes = 128UL << 10;  // a connection with TLS and a few streams
+// The memory that a new client needs for one TLS connection with a few streams.
+constexpr std::size_t newcomer_bytes = 128UL << 10;
 constexpr std::size_t few_watches_bytes = 32UL << 10;
 constexpr std::size_t modest_connections_max = 64;
-constexpr std::size_t modest_parts = 64;  // of the share; a modest connection holds at most one
+// A connection counts as small ("modest") if it holds at most 1/64 of the clients' memory budget.
+constexpr std::size_t modest_parts = 64;
 
 std::string client_name(const Origin* origin) {
   if (origin == nullptr || origin->address.empty()) return "a local process";
   return origin->common_name.empty() ? origin->address : origin->address + " (" + origin->common_name + ")";
 }
 
-// No address begins with a blank.
+// Returns the key under which a client's connections are grouped: the common name of its certificate, or else its
+// address. A common name gets a leading space so that it cannot collide with an address.
 std::string group_key(const Origin* origin) {
   if (origin == nullptr) return {};
   return origin->common_name.empty() ? origin->address : " " + origin->common_name;
@@ -35,7 +38,8 @@ struct ClientShare::Connection {
     const std::scoped_lock lock(share.mutex_);
     --group->second.connections;
     if (group->second.connections == 0) share.groups_.erase(group);
-    // Another thread may have made a new one for the same origin meanwhile.
+    // Erase the map entry only if it has expired. Another thread may have created a new Connection for the same origin
+    // in the meantime.
     const auto listed = share.connections_.find(origin.get());
     if (listed != share.connections_.end() && listed->second.expired()) share.connections_.erase(listed);
   }
@@ -70,7 +74,8 @@ bool ClientShare::admits(const Connection& connection, Use use, std::size_t more
   if (total_bytes > bound / 16 * 15) return false;
   const Group& group = connection.group->second;
   if (group.bytes + more_bytes <= bound / 8) return true;
-  // Many clients may share an address, so the watches that one of them leaks must not keep the others out.
+  // Do not count the group's watches against its limit. Many clients may share an address, and the watches that one of
+  // them leaks must not lock the others out.
   const std::size_t of_watches = group.bytes_by_use[static_cast<std::size_t>(Use::watches)];
   const bool has_few_watches = use != Use::watches || connection.watch_bytes + more_bytes <= few_watches_bytes;
   return has_few_watches && group.bytes + more_bytes <= bound / 8 + of_watches && total_bytes <= bound / 32 * 29;
@@ -92,7 +97,8 @@ std::string ClientShare::describe_largest() const {
          ")";
 }
 
-// They are given up outside of the lock, because the last owner of a connection takes it.
+// The caller releases the returned pointers after the mutex is unlocked. That matters because the destructor of a
+// Connection locks the same mutex.
 std::vector<std::pair<std::size_t, std::shared_ptr<ClientShare::Connection>>> ClientShare::open_connections() const {
   std::vector<std::pair<std::size_t, std::shared_ptr<Connection>>> open;
   const std::scoped_lock lock(mutex_);
@@ -164,7 +170,9 @@ bool ClientShare::Part::try_hold(std::size_t bytes) {
 
 void ClientShare::Part::hold(std::size_t bytes) {
   if (!connection_ || bytes == bytes_) return;
-  const std::size_t more_bytes = bytes - bytes_;  // wraps around when the part shrinks, and so do the sums
+  // The unsigned difference wraps around when the part shrinks. Adding it to the counters below then wraps too, which
+  // subtracts the right amount.
+  const std::size_t more_bytes = bytes - bytes_;
   bytes_ = bytes;
   connection_->share.account_.held_bytes += more_bytes;
   connection_->bytes += more_bytes;

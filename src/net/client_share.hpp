@@ -1,13 +1,19 @@
-// ClientShare: the memory of connections, streams and watches, counted by client, under one bound that follows the
-// MemoryPool. These last as long as their client likes, so the end of the share is kept for clients that hold little. Any
-// thread, but each Part on one at a time. A call takes no lock: only the first and the last part of a connection do.
+// ClientShare is the memory budget for all client connections, streams and watches. It accounts for the memory per
+// client, under one limit that changes with the free memory of the MemoryPool. A client can keep these objects for as
+// long as it likes, so the last part of the budget is reserved for clients that use little.
 //
-//   up to 3/4     anybody grows
-//   from 13/16    a client with many connections loses idle ones; one with many streams gets no more (service::ClientMeter)
-//   up to 7/8     a connection that holds at most 1/64 of the share
-//   up to 29/32   the same with few watches, if all connections of its certificate or address hold at most 1/8 beside their watches
-//   up to 15/16   one that holds at most 1/64, if all connections of its certificate, else of its address, hold at most 1/8
-//   the rest      calls with one answer, up to 1/64 for each connection; one such call is always taken
+// Any thread may use the class, but only one thread at a time may use a given Part. A request takes no lock: only
+// creating the first Part of a connection and destroying the last one do.
+//
+// Who gets more memory depends on how full the budget is. A group is all connections with the same certificate or, if
+// they have none, the same address.
+// - Up to 3/4, every client may grow.
+// - From 13/16 on, a client with many connections loses its idle ones, and a client with many streams gets no new ones
+//   (service::ClientMeter).
+// - Up to 7/8, a small connection may grow, which is one that holds at most 1/64 of the budget.
+// - Up to 29/32, a small connection with few watches may grow if its group holds at most 1/8, not counting watches.
+// - Up to 15/16, a small connection may grow if its group holds at most 1/8.
+// - The rest is for unary requests, up to 1/64 per connection. One unary request per connection is always accepted.
 #pragma once
 
 #include <array>
@@ -35,7 +41,7 @@ class ClientShare {
   enum class Use : std::uint8_t { connection, call, stream, watches };
 
   explicit ClientShare(std::size_t bytes_max) : account_({bytes_max}, nullptr) {}
-  // `pool` outlives it.
+  // `pool` must outlive this object.
   ClientShare(ShareTerms terms, MemoryPool& pool) : account_(terms, &pool) {}
   ~ClientShare();
   ClientShare(const ClientShare&) = delete;
@@ -43,49 +49,59 @@ class ClientShare {
 
   class Part {
    public:
-    // `share` outlives it; null: nothing is counted, and everything fits. Parts with the same `origin` object belong to
-    // one connection.
+    // Creates an empty memory reservation in `share`, which must outlive it. If `share` is null, nothing is counted and
+    // every size is accepted. Parts with the same `origin` object belong to the same connection.
     Part(ClientShare* share, const std::shared_ptr<const Origin>& origin, Use use);
-    // Of the same connection as `sibling`.
+    // Creates an empty memory reservation for the same connection as `sibling`.
     Part(const Part& sibling, Use use) : connection_(sibling.connection_), use_(use) {}
     ~Part() { hold(0); }
     Part(const Part&) = delete;
     Part& operator=(const Part&) = delete;
 
-    // Sets the bytes that this part holds. False when its client may not grow so far; then nothing changes.
+    // Sets the size of this reservation to `bytes`. Returns false and changes nothing if the client is not allowed to
+    // grow that much.
     [[nodiscard]] bool try_hold(std::size_t bytes);
-    // The same for memory that is taken already.
+    // Sets the size of this reservation to `bytes` without checking any limit. Use it for memory that is already
+    // allocated.
     void hold(std::size_t bytes);
-    // Counts the same bytes under another use. False when they would have been refused there.
+    // Moves the reserved bytes to the category `use`. Returns false if they exceed that category's limit, but moves
+    // them in either case.
     [[nodiscard]] bool change_use(Use use);
-    // Its connection is to be closed; see dismiss_overdraft().
+    // Returns true if dismiss_overdraft() has selected this part's connection to be closed, to free memory.
     [[nodiscard]] bool is_dismissed() const;
-    // Its certificate, else its address, has many connections.
+    // Returns true if the client has many connections. A client is identified by its certificate, or by its address if
+    // it has no certificate.
     [[nodiscard]] bool is_one_of_many() const;
 
    private:
-    std::shared_ptr<Connection> connection_;  // null: nothing is counted
+    // The connection that the bytes are charged to, or null if nothing is counted.
+    std::shared_ptr<Connection> connection_;
     std::size_t bytes_ = 0;
     Use use_;
   };
 
   [[nodiscard]] std::size_t held_bytes() const { return account_.held_bytes; }
-  // As of now.
+  // Returns the current memory limit for all clients together. It changes with the free memory of the pool.
   [[nodiscard]] std::size_t bytes_max() const { return account_.bytes_max(); }
-  // Large clients are refused, or will be soon.
+  // Returns true if the budget is so full that clients that use much memory are refused, or soon will be.
   [[nodiscard]] bool is_crowded() const { return !is_below(held_bytes(), 2, 3); }
-  // Connections may use larger buffers than they need, and stay open without use.
+  // Returns true if there is enough free memory for connections to use larger buffers than they need, and to stay open
+  // while idle.
   [[nodiscard]] bool has_spare_room() const { return is_below(held_bytes(), 13, 16); }
-  // What the connections hold that have at most 1/64 of the share each. It looks at every connection.
+  // Returns the total memory of the small connections, which are those that hold at most 1/64 of the budget each. It
+  // iterates over all connections.
   [[nodiscard]] std::size_t modest_bytes() const;
-  // When the index has taken back memory that connections hold: marks the largest ones, until the others fit. Returns how many.
+  // Marks the largest connections to be closed until the remaining ones fit, and returns how many are marked. This is
+  // needed when the key index has grown and reclaimed memory that connections had borrowed.
   std::size_t dismiss_overdraft(base::Instant now);
-  // Not even a client from a new address is sure to get a connection.
+  // Returns true if the budget is so full that even a client from a new address may be refused a connection.
   [[nodiscard]] bool is_exhausted() const;
-  // The certificate or address that holds most, and what for; empty when there is no client.
+  // Returns a description of the client (a certificate or an address) that holds the most memory, and of what it uses
+  // the memory for. Returns an empty string if there is no client.
   [[nodiscard]] std::string describe_largest() const;
 
-  // Calls that were ended because their client took nothing while others needed the memory, and dismissed connections.
+  // Statistics about evictions. An eviction is either a request that was aborted because its client read nothing while
+  // others needed the memory, or a connection that dismiss_overdraft() marked to be closed.
   struct Evictions {
     std::uint64_t count = 0;
     std::string last_client;
@@ -96,9 +112,11 @@ class ClientShare {
   [[nodiscard]] Evictions evictions() const;
 
  private:
-  // The connections of one certificate, or those without one from one address.
+  // The memory usage of one client: all connections with the same certificate, or all connections without a certificate
+  // from the same address.
   struct Group {
-    std::string name;  // of its newest connection
+    // The client's address and common name, taken from the group's newest connection.
+    std::string name;
     base::SharedCount connections;
     base::SharedCount bytes;
     std::array<base::SharedCount, 4> bytes_by_use{};
@@ -106,7 +124,8 @@ class ClientShare {
   using Groups = std::map<std::string, Group>;
 
   [[nodiscard]] std::shared_ptr<Connection> connection_of(const std::shared_ptr<const Origin>& origin);
-  // With their sizes, which change meanwhile.
+  // Returns every open connection, paired with a snapshot of its size in bytes. The actual sizes keep changing
+  // concurrently.
   [[nodiscard]] std::vector<std::pair<std::size_t, std::shared_ptr<Connection>>> open_connections() const;
   [[nodiscard]] bool admits(const Connection& connection, Use use, std::size_t more_bytes) const;
 
@@ -115,7 +134,8 @@ class ClientShare {
   }
 
   MemoryPool::Account account_;
-  mutable std::mutex mutex_;  // for what follows, but for the counts of bytes
+  // Protects the fields below, except for their byte counters.
+  mutable std::mutex mutex_;
   Groups groups_;
   std::unordered_map<const Origin*, std::weak_ptr<Connection>> connections_;
   Evictions evictions_;

@@ -1,6 +1,7 @@
-// Completion: the handler of an asynchronous operation without its type. It lets sockets and timers start their operations in
-// net/backend, the only code that is compiled for each of Asio's backends. It keeps the handler's cancellation slot, and drops its
-// executor: a handler here always belongs to the thread of its socket or timer. That makes it cheaper than any_completion_handler.
+// Completion is a type-erased completion handler for an asynchronous operation. It lets sockets and timers start their
+// operations in net/backend, the only code that is compiled once for each Asio backend. It keeps the handler's
+// cancellation slot but drops its executor, because a handler always runs on the thread of its socket or timer. That
+// makes it cheaper than any_completion_handler.
 #pragma once
 
 #include <boost/asio/associated_cancellation_slot.hpp>
@@ -23,7 +24,7 @@ class Completion {
         held_(std::make_unique<HeldAs<Handler>>(std::move(handler))) {}
 
   [[nodiscard]] cancellation_slot_type get_cancellation_slot() const noexcept { return slot_; }
-  // Once.
+  // Invokes the handler. It may be called only once.
   void operator()(Results... results) {
     const std::unique_ptr<Held> held = std::move(held_);
     held->call(std::move(results)...);
@@ -45,7 +46,8 @@ class Completion {
   std::unique_ptr<Held> held_;
 };
 
-// The operation that `start(Completion<Results...>)` begins, for any completion token.
+// Starts an asynchronous operation for any Asio completion token. It wraps the token's handler in a
+// Completion<Results...> and passes that to `start`.
 template <class... Results, class Token, class Start>
 auto initiate(Token&& token, Start start) {  // NOLINT(cppcoreguidelines-missing-std-forward): Asio takes an lvalue
   return asio::async_initiate<Token, void(Results...)>(

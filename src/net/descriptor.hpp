@@ -1,5 +1,6 @@
-// What a reactor waits for besides sockets and timers: a descriptor that somebody else reads and writes, and signals. Their
-// layout does not depend on the backend. Used on the thread of their executor.
+// Descriptor and Signals let the reactor wait for events other than sockets and timers. Descriptor waits for a file
+// descriptor that other code reads and writes, and Signals waits for POSIX signals. Their memory layout is the same for
+// io_uring and epoll. Use them only on the thread of their executor.
 #pragma once
 
 #include <cstdint>
@@ -15,11 +16,12 @@ class Descriptor {
  public:
   enum class Ready : std::uint8_t { to_read, to_write };
 
-  // Owns `descriptor` until release(). Throws boost::system::system_error if the reactor cannot take it.
+  // Takes ownership of `descriptor` until release() is called. Throws boost::system::system_error if the reactor cannot
+  // register it.
   Descriptor(const Executor& executor, int descriptor);
   ~Descriptor();
 
-  // Ends the waits, and leaves the descriptor open.
+  // Cancels all pending waits and gives up ownership of the file descriptor without closing it.
   void release();
 
   template <class Token>
@@ -35,15 +37,15 @@ class Descriptor {
   std::unique_ptr<Backend> backend_;
 };
 
-// The signals lose their default action for as long as this object lives.
+// Signals waits for a set of POSIX signals. Their default action is disabled for as long as this object exists.
 class Signals {
  public:
   Signals(const Executor& executor, std::initializer_list<int> numbers);
   ~Signals();
 
-  // The number of the next one.
+  // Waits for the next signal and returns its number.
   Awaitable<int> next();
-  // From now on these signals do nothing. The last call on this object.
+  // Makes the process ignore these signals until it exits. No other function of this object may be called afterwards.
   void ignore_until_exit();
 
  private:

@@ -80,7 +80,8 @@ Credential make_certificate(const CertificateOrder& order, Key key) {
   WW_ASSERT(RAND_bytes(reinterpret_cast<unsigned char*>(&serial), sizeof serial) == 1);
   X509_set_version(own, X509_VERSION_3);
   ASN1_INTEGER_set_uint64(X509_get_serialNumber(own), serial);
-  X509_time_adj_ex(X509_getm_notBefore(own), -1, 0, nullptr);  // other clocks may be behind
+  // Start the validity one day early, because the clocks of other machines may lag behind.
+  X509_time_adj_ex(X509_getm_notBefore(own), -1, 0, nullptr);
   X509_time_adj_ex(X509_getm_notAfter(own), order.days, 0, nullptr);
   X509_NAME_add_entry_by_NID(X509_get_subject_name(own), NID_commonName, MBSTRING_UTF8, bytes_of(order.common_name),
                              static_cast<int>(order.common_name.size()), -1, 0);

@@ -1,4 +1,5 @@
-// Secrets, keys and certificates that this program makes itself, by OpenSSL. Reads and writes no file. Any thread.
+// These functions generate secrets, keys and certificates with OpenSSL. They read and write no files, and any thread
+// may call them.
 #pragma once
 
 #include <string>
@@ -14,11 +15,11 @@ inline const unsigned char* bytes_of(std::string_view text) {
 }
 inline unsigned char* bytes_of(std::string& text) { return reinterpret_cast<unsigned char*>(text.data()); }
 
-// 256 random bits, as 64 hexadecimal digits.
+// Returns 256 random bits as 64 hexadecimal digits.
 [[nodiscard]] std::string random_secret();
-// Takes the same time wherever they differ.
+// Compares two secrets in constant time: the duration does not depend on the position at which they differ.
 [[nodiscard]] bool are_equal_secrets(std::string_view one, std::string_view other);
-// 32 bytes that follow from a secret, other ones for each purpose: HMAC-SHA-256.
+// Derives 32 bytes from `secret` with HMAC-SHA-256. Each `purpose` gives different bytes.
 [[nodiscard]] std::string derive(std::string_view secret, std::string_view purpose);
 [[nodiscard]] std::string hexadecimal(std::string_view bytes);
 
@@ -30,13 +31,15 @@ struct Credential {
 };
 
 struct CertificateOrder {
-  std::string common_name;           // 1 to 64 bytes
-  std::vector<std::string> names{};  // DNS names and IP addresses
-  bool is_authority = false;         // otherwise it is for servers and clients
+  std::string common_name;           // The subject's common name, 1 to 64 bytes long.
+  std::vector<std::string> names{};  // The subject alternative names: DNS names and IP addresses.
+  // True for a CA certificate. False for a certificate that is valid for both servers and clients.
+  bool is_authority = false;
   int days = 3650;
-  const Credential* issuer = nullptr;  // null: self-signed
+  // The CA that signs the certificate, or null for a self-signed certificate.
+  const Credential* issuer = nullptr;
 };
-// Without a key it makes one (P-256).
+// Creates a certificate for `key`. If `key` is null, the function generates a new P-256 key.
 [[nodiscard]] Credential make_certificate(const CertificateOrder& order, Key key = {});
 
 }  // namespace whitewater::net

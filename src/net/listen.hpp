@@ -1,4 +1,5 @@
-// Makes listening sockets: on an address, on a name in the kernel's abstract namespace, or on a socket file.
+// These functions create listening sockets: on a TCP address, on a Unix socket in the kernel's abstract namespace, or
+// on a socket file.
 #pragma once
 
 #include <string>
@@ -7,14 +8,15 @@
 
 namespace whitewater::net {
 
-// "[::]" takes IPv4 too, whatever the machine's default is.
+// Listens on a TCP endpoint. The address "[::]" also accepts IPv4 connections, regardless of the machine's default.
 [[nodiscard]] base::Result<TcpAcceptor> listen_at(const Executor& executor, const Endpoint& endpoint, int backlog);
 
-// A Unix socket. A name that begins with a zero byte is abstract.
+// Listens on a Unix socket. A name that begins with a zero byte is in the abstract namespace.
 [[nodiscard]] base::Result<TcpAcceptor> listen_at_name(const Executor& executor, const std::string& name, int backlog);
 
-// The file's permissions, which follow the umask, decide who may connect. Replaces the socket of a process that has ended,
-// and no other file. FatalError(ExitCode::network) with the cause.
+// Listens on a Unix socket file. The file's permissions follow the umask and decide who may connect. A stale socket
+// that an exited process left at `path` is replaced, but no other file is. Throws FatalError(ExitCode::network) with
+// the cause on failure.
 [[nodiscard]] TcpAcceptor bind_socket_file(const Executor& executor, const std::string& path, int backlog);
 
 }  // namespace whitewater::net

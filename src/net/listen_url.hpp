@@ -1,5 +1,6 @@
-// How a listen address is written: host:port, alone or behind http:// or https://, or a socket file behind unix:// or
-// unixs://. Pure. Does not check the host or the port.
+// This file parses a listen address. An address is either host:port, optionally prefixed with http:// or https://, or
+// the path of a socket file prefixed with unix:// or unixs://. The parser does no I/O, and does not validate the host
+// or the port.
 #pragma once
 
 #include <cstdint>
@@ -9,14 +10,15 @@ namespace whitewater::net {
 
 enum class Transport : std::uint8_t { either, plain, tls };
 
-// Refers to the text that it was made from.
+// A parsed listen address. It points into the parsed text, which must outlive it.
 struct ListenUrl {
-  std::string_view place;  // host:port, or the path of the socket file
+  std::string_view place;  // Either host:port or the path of the socket file.
   Transport transport = Transport::either;
   bool is_file = false;
 };
 
-// An unknown scheme stays a part of the place, which then is no host:port.
+// Splits a listen address into its scheme and the rest. An unknown scheme is left in `place`, which is then not a valid
+// host:port.
 [[nodiscard]] inline ListenUrl split_listen_url(std::string_view text) {
   const auto end = text.find("://");
   if (end == std::string_view::npos) return {text};

@@ -6,13 +6,16 @@
 namespace whitewater::net {
 namespace {
 
-// The receiver begins with so many while the sender makes more.
+// A batch is flushed as soon as it has this many messages, so that the receiver can start on them while the sender
+// produces more.
 constexpr std::size_t batch_messages_max = 64;
 constexpr base::Duration gathering_time_max = base::milliseconds(1);
-// With io_uring a turn may only submit operations, and the next one only collect them. Requests follow in the third.
+// A batch is flushed after this many event loop iterations without a new message. With io_uring, one iteration may only
+// submit operations and the next may only collect their completions, so new requests appear in the third.
 constexpr std::size_t quiet_turns_max = 3;
 constexpr std::size_t line_bytes = 64;
-constexpr std::size_t subject_bytes = 1024;  // about what a call takes
+// How much of each message's object is prefetched. This is about the size of one request's state.
+constexpr std::size_t subject_bytes = 1024;
 
 }  // namespace
 
@@ -29,7 +32,8 @@ void Mailbox::post_look() {
   asio::post(from_, [self = shared_from_this()] { self->look(); });
 }
 
-// A batch leaves when some turns have added nothing to it. On an idle thread each takes a microsecond.
+// Flushes the batch once several event loop iterations have added nothing to it, or once it is too old. On an idle
+// thread, each iteration takes about a microsecond.
 void Mailbox::look() {
   const bool is_growing = std::exchange(seen_count_, gathered_.size()) < gathered_.size();
   quiet_turns_ = is_growing ? 0 : quiet_turns_ + 1;
@@ -55,7 +59,8 @@ void Mailbox::deliver() {
     const std::scoped_lock lock(mutex_);
     delivered_.swap(crossing_);
   }
-  // The sender's core has written the subjects last. So the waits for them overlap.
+  // The sender's core wrote these objects last, so reading them causes cache misses. Prefetching all of them first lets
+  // the misses overlap.
   for (const Message& message : delivered_) {
     const auto* subject = static_cast<const char*>(message.subject.get());
     for (std::size_t at = 0; at < subject_bytes; at += line_bytes) __builtin_prefetch(subject + at, 1);

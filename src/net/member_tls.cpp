@@ -18,7 +18,8 @@ std::string certificate_protocol() { return std::string(member_protocol_prefix) 
 
 bool is_for_servers(X509* certificate) { return is_usable_as(certificate, CertificateUse::server); }
 
-// Without what editors put around them: white space, either kind of line end, a byte order mark.
+// Returns the secrets in `text`, one per non-empty line. It strips what editors may add: white space, LF or CRLF line
+// endings, and a byte order mark.
 std::vector<std::string_view> secrets_in(std::string_view text) {
   constexpr std::string_view mark = "\xef\xbb\xbf";
   constexpr std::string_view space = " \t\r";
@@ -34,11 +35,15 @@ std::vector<std::string_view> secrets_in(std::string_view text) {
 }
 
 struct MemberCredentials {
-  std::map<std::string, Credential> of_secrets;  // by their protocols
-  Certificate certificate;                       // the own one from an authority; may be null
-  SharedContext dialling;                        // holds the certificate to dial with, if that is another
+  // The key and certificate derived from each shared secret, by the secret's ALPN protocol name.
+  std::map<std::string, Credential> of_secrets;
+  // This member's certificate from a CA, or null if it has none.
+  Certificate certificate;
+  // The context that holds a separate certificate for outgoing connections, or null if there is no such certificate.
+  SharedContext dialling;
   MemberNames names;
-  std::string protocols;  // as ALPN writes them
+  // The protocol names of all credentials, in ALPN's wire format.
+  std::string protocols;
 
   void offer(const std::string& protocol) { protocols.append(1, static_cast<char>(protocol.size())).append(protocol); }
 
@@ -51,7 +56,9 @@ struct MemberCredentials {
     if (of_secrets.emplace(protocol, make_certificate({"whitewater member"}, std::move(key))).second) offer(protocol);
   }
 
-  // The context holds the certificate from an authority; a connection by a secret takes that secret's instead.
+  // Selects the certificate that this side presents, according to the negotiated ALPN protocol. The context's default
+  // is the certificate from a CA. A connection that uses a shared secret presents the certificate derived from that
+  // secret instead.
   bool show(SSL* connection) const {
     const auto secret = of_secrets.find(chosen_protocol(connection));
     if (secret == of_secrets.end()) return uses_certificates(connection) && show_certificate(connection);
@@ -79,8 +86,9 @@ struct MemberCredentials {
   bool is_of_a_member(X509* other, bool is_dialler, X509_STORE_CTX* chain) const {
     if (X509_cmp(other, certificate.get()) == 0 || X509_cmp(other, dial_certificate()) == 0) return true;
     if (std::ranges::count(names.allowed_common_names, common_name_of(other)) > 0) return true;
-    // A client on a member's machine may have that host among its names. Only the usage tells the two apart, unless
-    // members dial with certificates for clients themselves.
+    // Require a certificate that is valid for servers. A client that runs on a member's machine may have that host name
+    // in its certificate, so only the extended key usage distinguishes it from a member. The check is skipped if
+    // members themselves dial with client-only certificates.
     const bool dials_as_client = dialling && !is_for_servers(dial_certificate());
     if (!is_for_servers(other) && !dials_as_client) {
       X509_STORE_CTX_set_error(chain, X509_V_ERR_INVALID_PURPOSE);
@@ -91,7 +99,8 @@ struct MemberCredentials {
     return (is_dialler && names.takes_any_dialler) || (names.known_hosts && is_valid_for(other, names.known_hosts()));
   }
 
-  // TLS itself checks that the other side holds the key of the certificate that it shows.
+  // Returns true if the peer's certificate belongs to a member. TLS itself checks that the peer holds the certificate's
+  // private key.
   bool verify(X509_STORE_CTX* chain) const {
     const auto* connection =
         static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx()));

@@ -1,7 +1,8 @@
-// The TLS by which members prove themselves to each other: version 1.3, both sides with a certificate. A shared secret
-// stands for a key that follows from it, so there is nothing to renew. ALPN names the credentials that a side has, so
-// two members can talk as long as they share one (docs/internals/wire-protocol.md). One context serves both roles.
-// Reads no file and opens no socket.
+// This file sets up the mutual TLS 1.3 with which members authenticate each other. A member uses either a certificate
+// from a CA or a key that is derived from a shared secret, which never needs renewal. Each side lists its credentials
+// as ALPN protocols, so two members can connect as long as they have one credential in common
+// (docs/internals/wire-protocol.md). One context serves for both accepting and dialling. The code reads no files and
+// opens no sockets.
 #pragma once
 
 #include <functional>
@@ -12,22 +13,25 @@
 
 namespace whitewater::net {
 
-// Whoever sees a handshake can try guesses of the secret at home.
+// The minimum length of the members' shared secret. It must be long because anyone who observes a handshake can try to
+// guess the secret offline.
 inline constexpr std::size_t member_secret_bytes_min = 32;
 inline constexpr std::size_t member_secrets_max = 8;
 
-// Which certificates of the authorities are those of members. The own one always is.
+// The rules that decide which certificates from the trusted CAs belong to members. This member's own certificate is
+// always accepted.
 struct MemberNames {
   std::vector<std::string> allowed_common_names{};
   std::vector<std::string> allowed_hosts{};
-  // Counts when both lists are empty: the hosts of the members as of now. Called during a handshake.
+  // Returns the hosts of the current members. It is called during a handshake, and only if both allow lists are empty.
   std::function<std::vector<std::string>()> known_hosts{};
-  bool takes_any_dialler = false;  // known_hosts is only for the members that this one dials
+  // If true, `known_hosts` is checked only on connections that this member dials, and not on those that it accepts.
+  bool takes_any_dialler = false;
 };
 
 [[nodiscard]] TlsContext make_member_tls(const TlsTexts& texts, MemberNames names = {});
 
-// Why a handshake of members has failed. `error` is OpenSSL's.
+// Returns a message that explains why a TLS handshake between members failed. `error` is OpenSSL's error code.
 [[nodiscard]] std::string explain_member_failure(const SSL* connection, unsigned long error);
 
 }  // namespace whitewater::net

@@ -1,6 +1,7 @@
-// MemoryPool: the memory that the clients' shares borrow beyond their guarantees. A share may borrow only a part of what
-// the others leave, so one that is flooded never takes all, and what is free is usable. It counts, and allocates nothing.
-// Accounts are opened before a second thread runs; then any thread.
+// MemoryPool is the spare memory that the memory budgets for clients ("shares") can borrow beyond their guaranteed
+// sizes. A share may borrow only a fraction of what the other shares leave. An overloaded share therefore never takes
+// everything, and free memory is still usable. The pool only keeps count and allocates nothing. All accounts must be
+// created before a second thread starts; after that, any thread may use the pool.
 #pragma once
 
 #include <algorithm>
@@ -14,10 +15,11 @@ namespace whitewater::net {
 
 struct ShareTerms {
   std::size_t guaranteed_bytes = 0;
-  std::size_t pool_eighths = 0;  // of what the other shares leave of the pool
+  // How many eighths of the pool memory that other shares have not borrowed this share may borrow.
+  std::size_t pool_eighths = 0;
   std::size_t bytes_max = std::numeric_limits<std::size_t>::max();
 
-  // With so many bytes left in the pool.
+  // Returns the share's memory limit when the other shares have left `left_bytes` in the pool.
   [[nodiscard]] constexpr std::size_t limit(std::size_t left_bytes) const {
     return std::min(guaranteed_bytes + left_bytes / 8 * pool_eighths, bytes_max);
   }
@@ -25,10 +27,10 @@ struct ShareTerms {
 
 class MemoryPool {
  public:
-  // What one share holds.
+  // An Account tracks how much memory one budget ("share") holds and how much it may hold.
   class Account {
    public:
-    // `pool` outlives it; null: the share has its guarantee alone.
+    // `pool` must outlive the account. If `pool` is null, the account is limited to its guaranteed size.
     Account(ShareTerms terms, MemoryPool* pool) : terms_(terms), pool_(pool) {
       if (pool_ != nullptr) pool_->accounts_.push_back(this);
     }
@@ -39,9 +41,10 @@ class MemoryPool {
     Account& operator=(const Account&) = delete;
 
     [[nodiscard]] std::size_t guaranteed_bytes() const { return terms_.guaranteed_bytes; }
-    // What it may hold now. That can be less than it holds.
+    // Returns the account's current limit, which can be lower than what it already holds.
     [[nodiscard]] std::size_t bytes_max() const { return terms_.limit(pool_ != nullptr ? pool_->left_for(this) : 0); }
-    // What it has borrowed beyond the whole pool, which has shrunk since.
+    // Returns by how much the account's borrowed memory exceeds the size of the entire pool. This happens when the pool
+    // shrinks after the memory was borrowed.
     [[nodiscard]] std::size_t overdraft_bytes() const {
       return pool_ != nullptr ? beyond(borrowed_bytes(), pool_->bytes_) : 0;
     }
@@ -58,7 +61,8 @@ class MemoryPool {
 
   explicit MemoryPool(std::size_t bytes) : bytes_(bytes) {}
 
-  // The index of the keys lends what it does not use, so the pool shrinks as the index grows.
+  // Sets the size of the pool. The pool includes the memory that the key index does not use yet, so it shrinks as the
+  // index grows.
   void set_bytes(std::size_t bytes) { bytes_ = bytes; }
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
   [[nodiscard]] std::size_t lent_bytes() const { return lent_to_others_than(nullptr); }

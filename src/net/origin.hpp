@@ -1,4 +1,5 @@
-// Origin: what a connection has proved about its other end. Shared by the connection's requests.
+// Origin describes the remote end of a connection and what it has proved about its identity. All requests of the
+// connection share one Origin.
 #pragma once
 
 #include <cstdint>
@@ -10,38 +11,49 @@
 
 namespace whitewater::net {
 
-// Of one connection since it was opened. Its thread counts, and the replica's thread reads.
+// The traffic counters of one connection since it was opened. The connection's thread updates them, and the replica's
+// thread reads them.
 struct Traffic {
   base::SharedCount received_bytes;
   base::SharedCount sent_bytes;
-  base::SharedCount refusals;  // of calls, for want of room
+  // The number of requests that were refused for lack of capacity.
+  base::SharedCount refusals;
 };
 
-// The acknowledgements that an HTTP/2 client has sent for the server's SETTINGS and PINGs. The same threads use them.
+// Statistics about the acknowledgements that an HTTP/2 client has sent for the server's SETTINGS and PING frames. The
+// connection's thread updates them, and the replica's thread reads them.
 struct Acks {
   base::SharedCount count;
-  base::SharedCount round_trip_us;  // of the last acknowledged frame
+  // The round-trip time of the most recently acknowledged frame.
+  base::SharedCount round_trip_us;
 };
 
 struct Origin {
-  std::string address{};      // IP address
-  std::string common_name{};  // of a client's verified certificate
+  std::string address{};      // The IP address of the remote end.
+  std::string common_name{};  // The common name in the client's verified certificate.
   bool is_encrypted = false;
-  bool has_certificate = false;  // a verified one, of a client or of a member
-  bool is_member = false;        // holds the members' secret, or a member's certificate
-  bool is_grpc_only = false;     // it came to an address that serves no pages and no JSON
+  // True if the remote end, a client or a member, presented a certificate that was verified.
+  bool has_certificate = false;
+  // True if the remote end proved that it holds the members' shared secret or a member's certificate.
+  bool is_member = false;
+  // True if the connection arrived at a listen address that serves only gRPC, and no HTTP pages or JSON.
+  bool is_grpc_only = false;
   std::uint16_t port = 0;
   base::Instant opened_at{};
   mutable Traffic traffic{};
   mutable Acks acks{};
 };
 
-// What a sick member wants of one HTTP/2 connection.
+// An instruction for one HTTP/2 client connection. A sick (slow or partitioned) member uses these to move its clients
+// to other members.
 struct ConnectionOrder {
   enum class Kind : std::uint8_t {
-    ping,       // measure the round trip, unless a PING is under way
-    reconnect,  // send GOAWAY
-    stay_away,  // the same, and keep the client's next connection waiting: it has other endpoints
+    // Send a PING to measure the round-trip time, unless one is already in flight.
+    ping,
+    // Send GOAWAY so that the client reconnects.
+    reconnect,
+    // Send GOAWAY and keep the client's next connection waiting, so that the client uses its other endpoints.
+    stay_away,
   };
   std::shared_ptr<const Origin> origin;
   Kind kind = Kind::ping;

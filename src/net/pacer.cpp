@@ -6,7 +6,8 @@
 namespace whitewater::net {
 namespace {
 
-// Every step of another client's request may wait so long.
+// The time for which paced coroutines may run in one event loop iteration. Each step of another client's request may be
+// delayed by this much.
 constexpr base::Duration paced_time_per_turn = base::milliseconds(1);
 constexpr base::Duration paced_time_per_flow = base::microseconds(200);
 

@@ -1,6 +1,7 @@
-// Pacer: runs the steps of many coroutines for a bounded time in each turn of the reactor. Clients take turns by the time
-// that their steps take. Posting alone does not bound a turn: the reactor runs everything that was posted before it looks at its
-// sockets again. Owned by whoever owns the coroutines; its reactor's thread. It cannot shorten a step.
+// Pacer resumes many coroutines, but only for a bounded time in each iteration of the event loop. It shares that time
+// fairly among clients, according to how long their coroutines run. Posting the coroutines would not bound an
+// iteration, because the reactor runs everything that was posted before it polls its sockets again. Pacer cannot
+// preempt a running coroutine. The owner of the coroutines owns the Pacer and uses it on its reactor's thread.
 #pragma once
 
 #include <memory>
@@ -14,13 +15,14 @@ class Pacer {
  public:
   explicit Pacer(Executor executor);
 
-  // Like an Event, but wait() always suspends, and returns in the pacer's time.
+  // A Signal works like an Event, except that wait() always suspends and the pacer decides when the notified coroutine
+  // resumes.
   class Signal : public base::FairQueue::Item {
    public:
-    // `pacer` outlives it.
+    // `pacer` must outlive the signal.
     explicit Signal(Pacer& pacer, base::Flow flow = {});
     void notify();
-    // To be awaited at once.
+    // Waits until the signal is notified and the pacer resumes the caller. The result must be awaited immediately.
     Awaitable<void> wait();
 
    private:
@@ -36,7 +38,8 @@ class Pacer {
   void add(Signal& signal);
   static void post_turn(std::shared_ptr<Queue> queue);
 
-  std::shared_ptr<Queue> queue_;  // a posted turn may outlive the pacer
+  // The queue is shared with the posted handler that drains it, because that handler may outlive the pacer.
+  std::shared_ptr<Queue> queue_;
 };
 
 }  // namespace whitewater::net

@@ -1,4 +1,4 @@
-// PEM texts as OpenSSL reads them, for the TLS of servers and of client commands. Pure.
+// These helpers parse PEM text with OpenSSL, for the TLS of both the server and the client commands. They do no I/O.
 #pragma once
 
 #include <openssl/bio.h>
@@ -23,12 +23,13 @@ using Bio = std::unique_ptr<BIO, Freed<BIO_free>>;
 using Certificate = std::unique_ptr<X509, Freed<X509_free>>;
 using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
 
-// Without it OpenSSL would ask the terminal for the password of a key.
+// A password callback that always fails. Without it, OpenSSL would prompt on the terminal for the password of an
+// encrypted key.
 inline int no_password(char*, int, int, void*) { return -1; }
 
 inline Bio bio_of(const std::string& text) { return Bio(BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))); }
 
-// Empty if there is none, or a damaged one.
+// Returns all certificates in `pem`. Returns an empty vector if there are none or if any of them is damaged.
 inline std::vector<Certificate> certificates_in(const std::string& pem) {
   std::vector<Certificate> found;
   const Bio source = bio_of(pem);
@@ -39,14 +40,15 @@ inline std::vector<Certificate> certificates_in(const std::string& pem) {
   return found;
 }
 
-// Null if there is none, or it has a password.
+// Returns the private key in `pem`, or null if there is no key or the key is protected by a password.
 inline Key private_key_in(const std::string& pem) {
   Key key(PEM_read_bio_PrivateKey(bio_of(pem).get(), nullptr, no_password, nullptr));
   ERR_clear_error();
   return key;
 }
 
-// `chain` begins with the certificate of `key`. last_reason() explains a failure.
+// Installs a certificate chain and its private key in `context`. The first element of `chain` must be the certificate
+// of `key`. On failure it returns false, and last_reason() gives the cause.
 inline bool use_chain(SSL_CTX* context, const std::vector<Certificate>& chain, const Key& key) {
   bool is_used = SSL_CTX_use_cert_and_key(context, chain.front().get(), key.get(), nullptr, 1) == 1;
   for (std::size_t i = 1; is_used && i < chain.size(); ++i)
@@ -54,13 +56,14 @@ inline bool use_chain(SSL_CTX* context, const std::vector<Certificate>& chain, c
   return is_used;
 }
 
-// Each is trusted by itself, as in Go: an intermediate CA may stand there without its root.
+// Adds each CA certificate to `store` as a trust anchor of its own, as Go does. An intermediate CA is therefore trusted
+// even without its root.
 inline void trust_each(X509_STORE* store, const std::vector<Certificate>& authorities) {
   for (const Certificate& authority : authorities) X509_STORE_add_cert(store, authority.get());
   X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
 }
 
-// What OpenSSL prints into memory.
+// Calls `print` with an in-memory BIO and returns what it wrote.
 template <class Print>
 std::string printed(Print print) {
   const Bio memory(BIO_new(BIO_s_mem()));
@@ -71,7 +74,7 @@ std::string printed(Print print) {
   return {data, static_cast<std::size_t>(size)};
 }
 
-// Of OpenSSL's newest error on this thread.
+// Returns the reason text of the most recent OpenSSL error on this thread.
 inline std::string last_reason() {
   const char* reason = ERR_reason_error_string(ERR_peek_last_error());
   return reason != nullptr ? reason : "unknown reason";

@@ -7,7 +7,8 @@ Admission once_if(bool is_allowed) { return is_allowed ? Admission::one_request 
 
 Admission admit_member(const PortPolicy& policy, Page page) {
   if (policy.members_administer) return Admission::client;
-  // The cluster page asks every two seconds, and a handshake costs many times more than the answer.
+  // Keep a member's connection open for further requests. The cluster's web page polls the members every two seconds,
+  // and a TLS handshake costs many times more than the response.
   const bool is_allowed = page == Page::of_members || page == Page::open_row || page == Page::version;
   return is_allowed ? Admission::each_request : Admission::wrong_port;
 }
@@ -40,7 +41,8 @@ bool takes(const PortPolicy& policy, Handshake handshake) {
       return policy.audience != Audience::members && policy.transport != Transport::plain;
     case Handshake::of_member:
       if (policy.audience == Audience::clients || policy.audience == Audience::monitoring) return false;
-      // Members that have credentials use them behind http:// too: their cluster may have closed.
+      // Accept a member's TLS even on an http:// peer address. Members that have credentials always use them, because
+      // their cluster may have started to require TLS.
       return policy.serves_peers || policy.transport != Transport::plain;
   }
   return false;
@@ -51,7 +53,8 @@ Admission admit(const PortPolicy& policy, const Arrival& arrival) {
     return arrival.handshake == Handshake::none ? Admission::needs_tls : Admission::wrong_port;
   }
   if (arrival.protocol == Protocol::peer) {
-    // Whether a peer may use plain text changes while the process runs: PeerGate decides that.
+    // Peers without TLS are admitted here. Whether they are allowed can change at run time, so PeerGate checks that
+    // later.
     return policy.serves_peers && arrival.handshake != Handshake::of_client ? Admission::peer : Admission::wrong_port;
   }
   const Page page = arrival.page;

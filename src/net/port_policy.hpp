@@ -1,5 +1,6 @@
-// Who gets in at one listen address, and for what. Pure: the Listener asks before a TLS handshake, and again when it
-// knows the protocol. Certificates are judged by the handshake, users and rights by the services.
+// PortPolicy decides which connections a listen address admits, and what they may request. The functions do no I/O. The
+// Listener consults the policy before a TLS handshake, and again when it knows the protocol. Certificates are checked
+// by the handshake, and users and permissions by the services.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +13,9 @@ namespace whitewater::net {
 
 enum class Audience : std::uint8_t {
   everybody,
-  clients,     // takes no member's credential
-  members,     // takes no client
-  monitoring,  // probes and metrics
+  clients,     // The address serves clients and rejects member credentials.
+  members,     // The address serves members and rejects clients.
+  monitoring,  // The address serves only health probes and metrics.
 };
 enum class PlainText : std::uint8_t { of_all, of_this_machine, of_nobody };
 enum class ClientApi : std::uint8_t { both, grpc, http };
@@ -22,25 +23,32 @@ enum class ClientApi : std::uint8_t { both, grpc, http };
 struct PortPolicy {
   Audience audience = Audience::everybody;
   Transport transport = Transport::either;
-  PlainText plain_clients = PlainText::of_all;  // with Transport::either
+  // Which clients may connect without TLS. This applies only if `transport` is Transport::either.
+  PlainText plain_clients = PlainText::of_all;
   ClientApi api = ClientApi::both;
-  bool serves_peers = true;        // the peer protocol
-  bool members_administer = true;  // a member's credential opens the client API
+  // True if the address accepts the peer protocol.
+  bool serves_peers = true;
+  // True if a member's credential also gives access to the client API.
+  bool members_administer = true;
 };
 
 enum class Handshake : std::uint8_t { none, of_client, of_member };
 
-// What the first request of an HTTP/1 connection asks for.
+// The kind of resource that the first request of an HTTP/1 connection targets.
 enum class Page : std::uint8_t {
   other,
   monitoring,
   version,
-  open_row,    // a member's own row, while members may use plain text
-  of_members,  // the rows, and opening or closing the cluster
+  // This member's own row of the member status table, as long as the cluster allows members to connect without TLS.
+  open_row,
+  // A resource for other members: the member status table, or the request that allows or forbids plain text between
+  // members.
+  of_members,
 };
 
 struct Arrival {
-  Protocol protocol = Protocol::http1;  // inside TLS, if there was a handshake
+  // The application protocol. For a TLS connection, this is the protocol inside TLS.
+  Protocol protocol = Protocol::http1;
   Handshake handshake = Handshake::none;
   Page page = Page::other;
   bool is_loopback = false;
@@ -49,7 +57,8 @@ struct Arrival {
 enum class Admission : std::uint8_t {
   peer,
   client,
-  each_request,  // the connection is kept, and every request on it must be admitted again
+  // The connection stays open, but the policy checks every request on it separately.
+  each_request,
   one_request,
   needs_tls,
   wrong_port,
@@ -58,16 +67,17 @@ enum class Admission : std::uint8_t {
 [[nodiscard]] bool takes(const PortPolicy& policy, Handshake handshake);
 [[nodiscard]] Admission admit(const PortPolicy& policy, const Arrival& arrival);
 
-// What the process has and demands, at every address alike.
+// The TLS credentials that the process has and requires. They are the same for all its listen addresses.
 struct PortCredentials {
   bool has_client_tls = false;
   bool asks_client_certificate = false;
   bool has_member_tls = false;
   bool accepts_plain_peers = true;
 };
-// Which clients get the API without TLS.
+// Returns which clients may use the API without TLS under this policy.
 [[nodiscard]] PlainText plain_clients_of(const PortPolicy& policy);
-// Who gets in, for an operator. It follows from admit(), so the two cannot disagree.
+// Returns a description for operators of who can connect under this policy. It is derived by calling admit(), so it
+// always matches the real behavior.
 [[nodiscard]] std::string describe(const PortPolicy& policy, const PortCredentials& credentials);
 
 }  // namespace whitewater::net

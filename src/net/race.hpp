@@ -1,4 +1,5 @@
-// Runs a task until something else happens first: a deadline, or the end of a connection. Its reactor's thread.
+// race() runs a task until it finishes or another event happens first, such as a deadline or a closed connection. Use
+// it on the reactor's thread.
 #pragma once
 
 #include <optional>
@@ -12,7 +13,7 @@ namespace detail {
 template <class T>
 Awaitable<void> run_racer(Awaitable<T> task, std::optional<T>* result, TaskGroup* tasks) {
   T value = co_await std::move(task);
-  // A cancelled task may return an error instead of throwing.
+  // Discard the result of a cancelled task, because such a task may return an error instead of throwing.
   if (!tasks->is_cancelled()) result->emplace(std::move(value));
   tasks->cancel();
 }
@@ -24,7 +25,8 @@ inline Awaitable<void> run_rival(Awaitable<void> rival, TaskGroup* tasks) {
 
 }  // namespace detail
 
-// Nothing when `rival` has returned first. Either way, the slower one is cancelled and has ended.
+// Runs `task` and `rival` concurrently. Returns the result of `task`, or nullopt if `rival` finishes first. In both
+// cases the slower coroutine is cancelled and has finished before this function returns.
 template <class T>
 Awaitable<std::optional<T>> race(Awaitable<T> task, Awaitable<void> rival) {
   TaskGroup tasks(co_await asio::this_coro::executor);

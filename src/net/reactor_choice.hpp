@@ -1,4 +1,4 @@
-// Which event loop the operator wants (--reactor). Pure.
+// ReactorChoice is the event loop backend that the operator selects with --reactor.
 #pragma once
 
 #include <cstdint>

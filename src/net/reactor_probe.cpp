@@ -1,7 +1,7 @@
 #include "net/reactor_probe.hpp"
 
 #include <linux/time_types.h>
-// After the types that it uses.
+// This header must come after <linux/time_types.h>, whose types it uses.
 #include <liburing/io_uring.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
@@ -18,7 +18,7 @@
 namespace whitewater::net {
 namespace {
 
-// Asio's own ring size, so that a memlock limit that would refuse Asio refuses the probe.
+// The probe uses the same ring size as Asio, so that a memlock limit that is too low for Asio also fails the probe.
 constexpr unsigned asio_ring_entries = 16384;
 constexpr unsigned probe_ops_max = 256;
 
@@ -46,12 +46,13 @@ int read_seccomp_mode() {
 
 UringProbe refused(UringCause cause, std::string text) { return {.cause = cause, .text = std::move(text)}; }
 
-// Asks the kernel which operations it knows; an unknown one would fail only when it is used.
+// Checks that the kernel supports every operation that Asio needs. Without this check, an unsupported operation would
+// fail only when it is first used.
 UringProbe check_opcodes(int ring, std::string_view sysctl_value, int seccomp_mode) {
   std::vector<char> memory(sizeof(io_uring_probe) + probe_ops_max * sizeof(io_uring_probe_op));
   auto* probe = reinterpret_cast<io_uring_probe*>(memory.data());
   if (::syscall(__NR_io_uring_register, ring, IORING_REGISTER_PROBE, probe, probe_ops_max) < 0) {
-    // A seccomp filter may allow io_uring_setup and refuse this call.
+    // A seccomp filter may allow io_uring_setup but refuse io_uring_register.
     if (errno != EINVAL) return classify_uring_setup_error(errno, sysctl_value, seccomp_mode);
     return refused(UringCause::kernel,
                    "the kernel's io_uring cannot be asked for its operations (before 5.6): using epoll");
@@ -65,7 +66,8 @@ UringProbe check_opcodes(int ring, std::string_view sysctl_value, int seccomp_mo
   return {};
 }
 
-// A filter may also refuse io_uring_enter alone.
+// Checks that io_uring_enter is permitted. A seccomp filter may refuse it even though it allows the other io_uring
+// calls.
 UringProbe check_enter(int ring, std::string_view sysctl_value, int seccomp_mode) {
   if (::syscall(__NR_io_uring_enter, ring, 0U, 0U, 0U, nullptr, 0UL) < 0) {
     return classify_uring_setup_error(errno, sysctl_value, seccomp_mode);
@@ -89,8 +91,8 @@ std::string_view next_step(UringCause cause) {
     case UringCause::burst:
       return "run this member on a node with a newer kernel";
     case UringCause::memlock:
-      // Neither a capability nor a resource limit of the pod raises it: the process is not root, and pods have no such
-      // limit.
+      // The advice points to the container runtime because the pod cannot raise this limit. A capability has no effect
+      // since the process is not root, and pods have no resource limit for locked memory.
       return "raise the limit on locked memory (ulimit -l), which all processes of one user on a machine share. "
              "Kubernetes has no field for it: set LimitMEMLOCK=infinity for the node's container runtime "
              "(containerd.service) and start the pod again. Docker: --ulimit memlock=-1";
@@ -117,7 +119,8 @@ UringProbe classify_uring_setup_error(int error_number, std::string_view sysctl_
                    "io_uring was refused with EPERM by a seccomp profile or another security module: using epoll");
   }
   if (error_number == ENOSYS) {
-    // Some runtimes answer a filtered call with ENOSYS. A kernel that has the sysctl has io_uring.
+    // Some container runtimes return ENOSYS for a filtered system call. If the io_uring sysctl exists, the kernel has
+    // io_uring, so the filter must be the cause.
     if (is_filtered && !sysctl_value.empty()) {
       return refused(
           UringCause::seccomp,
@@ -131,7 +134,8 @@ UringProbe classify_uring_setup_error(int error_number, std::string_view sysctl_
 }
 
 UringProbe judge_uring_features(unsigned features) {
-  // No flag names the change itself. This one came with the same release.
+  // No feature flag indicates that the kernel accepts submissions while its completion queue is full.
+  // IORING_FEAT_RSRC_TAGS stands in for one, because it came with the same release, Linux 5.13.
   if ((features & IORING_FEAT_RSRC_TAGS) != 0) return {.cause = UringCause::ok, .text = "io_uring is available"};
   return refused(UringCause::burst,
                  "before Linux 5.13 io_uring refuses submissions while its completion queue is full, which can cut "

@@ -14,9 +14,10 @@
 namespace whitewater::net {
 namespace {
 
-constexpr base::Duration tls_line_interval = base::seconds(60);  // of one cause at one address
+// A failed TLS handshake is logged at most once in this interval for each combination of cause and remote address.
+constexpr base::Duration tls_line_interval = base::seconds(60);
 
-// What an idle connection takes beside the buffers that its handler counts.
+// Returns the estimated memory of an idle connection, excluding the buffers that its handler accounts for.
 std::size_t connection_bytes(Protocol protocol, bool is_encrypted) {
   constexpr std::size_t http1_bytes = 6UL << 10;
   constexpr std::size_t http2_bytes = 22UL << 10;
@@ -36,11 +37,13 @@ std::string plain_answer(std::string_view status, std::string_view text, std::st
   return method == "HEAD" ? out : out.append(text);
 }
 
-// The answer to a connection that nobody serves. Empty for protocols in which no answer would be understood.
+// Returns the response for a connection whose protocol has no handler. Returns an empty string if the remote end would
+// not understand any response.
 std::string refusal_text(Protocol protocol, std::string_view head) {
   switch (protocol) {
     case Protocol::tls:
-      // Go's clients look for exactly an HTTP answer here and report "server gave HTTP response to HTTPS client".
+      // Answer in plain HTTP. Go clients recognize exactly that, and report "server gave HTTP response to HTTPS
+      // client".
       return "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTPS request to an HTTP server.\n";
     case Protocol::http1:
       return plain_answer("501 Not Implemented", "this port serves no HTTP/1.1\n");
@@ -66,7 +69,8 @@ struct RequestLine {
   std::string_view target;
 };
 
-// The request line among an HTTP/1 request's first bytes; empty when it has not arrived whole.
+// Parses the request line from the first bytes of an HTTP/1 request. Returns empty fields if the line has not arrived
+// completely.
 RequestLine request_line_of(std::string_view head) {
   const auto line = head.substr(0, head.find('\n'));
   const auto method_end = line.find(' ');
@@ -109,9 +113,11 @@ Awaitable<base::Result<Reception::Head>> Reception::read_client_hello(Stream* st
   co_return head;
 }
 
-// Returns the ClientHello itself when this port lacks the kind of TLS that it asks for.
+// Performs the TLS handshake and returns the first decrypted bytes. If this port does not offer the requested kind of
+// TLS (for clients or for members), it returns `head`, the ClientHello, unchanged.
 Awaitable<base::Result<Reception::Head>> Reception::open_tls(Stream* stream, Head head, PortPolicy policy) {
-  const std::string from = remote_address(stream->socket());  // a client that leaves has none any more
+  // Read the remote address now, because it is no longer available after the client has disconnected.
+  const std::string from = remote_address(stream->socket());
   const bool is_member = offers_member_tls(head.bytes);
   const auto& context = is_member ? options_.member_tls : options_.tls;
   if (!context || !takes(policy, is_member ? Handshake::of_member : Handshake::of_client)) co_return head;
@@ -124,13 +130,15 @@ Awaitable<base::Result<Reception::Head>> Reception::open_tls(Stream* stream, Hea
   const std::string problem = stream->certificate_problem();
   const std::string cause = problem.empty() ? opened.error().message() : "the client's certificate: " + problem;
   note_failed_tls(is_member, is_member ? stream->member_problem(opened.error()) : cause, from);
-  // The other side may have sent more already. Closing now would reset the connection, and it would miss the alert.
+  // Close gracefully, because the remote end may already have sent more data. An immediate close would then reset the
+  // connection, and the remote end would miss the TLS alert.
   co_await close_politely(&stream->socket(), refusal_discard_bytes_max, options_.refusal_write_timeout);
   co_return opened.error();
 }
 
-// A proxy offers both protocols, and needs HTTP/2 for gRPC. But a probe is known by the first line of HTTP/1.1, and has
-// to get in when clients have taken every connection.
+// Returns true if ALPN should choose HTTP/1.1 for a client that offers both protocols. HTTP/2 is the default, because a
+// proxy offers both and needs HTTP/2 for gRPC. When clients have used up the connections or the memory, HTTP/1.1 is
+// chosen instead: a health probe must still get in, and it can be recognized only by its HTTP/1.1 request line.
 bool Reception::prefers_http1(const PortPolicy& policy) const {
   if (policy.api != ClientApi::both) return policy.api == ClientApi::http;
   return policy.audience == Audience::monitoring || counters_.client_connections >= counters_.client_connections_max ||
@@ -177,7 +185,8 @@ Awaitable<std::optional<Reception::Head>> Reception::open(Stream* stream, std::o
     head = co_await with_timeout(read_client_hello(stream, std::move(*head)), options_.tls_timeout);
   }
   if (head && move_client_ && is_of_client(*head)) {
-    ++counters_.silent_connections;  // until take_over()
+    // Keep counting the connection while it moves to the other thread. take_over() decrements the counter.
+    ++counters_.silent_connections;
     move_client_({stream->socket().release(), std::move(head->bytes), policy});
     co_return std::nullopt;
   }
@@ -194,7 +203,8 @@ Awaitable<void> Reception::receive(Stream stream, std::optional<Head> known, Por
   std::optional<Head> head = co_await open(&stream, std::move(known), policy);
   if (!head) co_return;
   if (!stream.is_encrypted()) stream.note_origin(false, policy.api == ClientApi::grpc);
-  // Also where plain text is refused: by this answer a member learns that this one has no credentials yet.
+  // This port does not offer the TLS that was requested, so send the plain-text refusal, even if the port otherwise
+  // forbids plain text. From that response a dialling member learns that this member has no TLS credentials yet.
   if (head->protocol == Protocol::tls) co_return co_await serve_client(std::move(stream), std::move(*head));
   const Arrival arrival = arrival_of(stream, *head);
   const Admission admission = admit(policy, arrival);
@@ -232,7 +242,8 @@ Arrival Reception::arrival_of(const Stream& stream, const Head& head) const {
   return arrival;
 }
 
-// The count of the few connections to which this one belongs; null: there is no room for it.
+// Checks whether a connection may be served beyond the client limit, as a health probe or an operator's recovery
+// request. Returns the counter to charge it to, or null if it is neither or if those extra slots are all in use.
 base::SharedCount* Reception::room_beyond_limit(const Head& head, const PortPolicy& policy) const {
   const RequestLine line = request_line_of(head.bytes);
   const auto is = [&](const auto& kind) {
@@ -245,7 +256,9 @@ base::SharedCount* Reception::room_beyond_limit(const Head& head, const PortPoli
   return count != nullptr && *count < options_.probe_connections_max ? count : nullptr;
 }
 
-// For a client beyond the limit, or one that the policy does not admit in full: a part, or the reason why not.
+// Handles a connection that exceeds the client limit or that the policy does not admit fully. The function either
+// serves only the permitted requests or refuses the connection, with the reason in an HTTP error if the client speaks
+// HTTP/1.
 Awaitable<void> Reception::serve_restricted(Stream stream, Head head, Admission admission, PortPolicy policy,
                                             bool is_full) {
   const RequestLine line = request_line_of(head.bytes);

@@ -1,6 +1,7 @@
-// Reception: tells the protocol of an accepted connection by its first bytes, does TLS's handshake, and hands the connection
-// to its handler if the address's PortPolicy admits it. Clients can use up only their share of the connections: members
-// always get through. The Listener has one, and so has each network thread. Does not parse any protocol.
+// Reception detects the protocol of an accepted connection from its first bytes and performs the TLS handshake. If the
+// PortPolicy of the listen address admits the connection, Reception passes it to the protocol's handler; it parses no
+// protocol itself. Clients can use up only their own connection limit, so members can always connect. The Listener and
+// each network thread have one Reception each.
 #pragma once
 
 #include <cstddef>
@@ -23,58 +24,81 @@
 
 namespace whitewater::net {
 
-// A client's connection on its way to another thread, before TLS's handshake.
+// A client connection that is being transferred to a network thread. The transfer happens before the TLS handshake.
 struct MovedConnection {
   base::UniqueFd socket;
-  std::string head;  // what was read of it
+  std::string head;  // The bytes that were already read from the socket.
   PortPolicy policy;
 };
 
 struct ListenerOptions {
   std::size_t client_connections_max = 8192;
-  ClientShare* clients = nullptr;  // a connection that does not fit is treated like one beyond the limit
-  // Probes, told by method and target as sent, are served beyond the clients' limit, a few at once: a process with many
-  // clients must not be taken for dead.
+  // The memory budget of the clients. A connection that does not fit into it is treated like one beyond the connection
+  // limit.
+  ClientShare* clients = nullptr;
+  // Returns true if a request, given by its method and unmodified target, is a health probe or a monitoring request. A
+  // few such connections at a time are served beyond the client limit, so that a process with many clients is not
+  // considered dead.
   std::function<bool(std::string_view method, std::string_view target)> is_probe;
   std::size_t probe_connections_max = 16;
-  // The same for the calls that cure a full member, with as many connections of their own.
+  // Returns true if a request is one that an operator needs to recover a full member, such as Compact or Defragment.
+  // These requests are also served beyond the client limit, on another `probe_connections_max` connections of their
+  // own.
   std::function<bool(std::string_view method, std::string_view target)> is_cure;
-  OperatorReserve* reserve = nullptr;  // for those calls over HTTP/2; outlives the connections
-  // What TLS needs, for each connection anew. Empty: a client that speaks TLS is told that this port does not.
+  // The extra connection slots for an operator's recovery calls over HTTP/2. The reserve must outlive the connections.
+  OperatorReserve* reserve = nullptr;
+  // Returns the current TLS context for clients, and is called for each new connection. If the function is empty, a
+  // client that starts TLS gets a response that says this port has no TLS.
   std::function<SharedContext()> tls;
-  std::function<SharedContext()> member_tls;  // the same for members
+  // Returns the current TLS context for members, and is called for each new connection. It is empty if members have no
+  // TLS.
+  std::function<SharedContext()> member_tls;
   std::function<Page(std::string_view method, std::string_view target)> page_of;
-  // Connections whose protocol is not known yet. Above the limit the oldest silent one is closed, so that silent
-  // connections never keep a member out.
+  // The maximum number of connections whose protocol is not known yet. Above this limit the oldest of them is closed,
+  // so that connections that send nothing can never lock a member out.
   std::size_t unsniffed_connections_max = 512;
   int backlog = 1024;
   // The kernel assigns the lowest free file descriptor, so a socket with this number or a higher one means that the process is
   // nearly out of files. The listener then pauses for `accept_pause` after each accept, and new connections wait in the backlog.
   int last_descriptor = std::numeric_limits<int>::max();
-  base::Duration sniff_timeout = greeting_patience;  // a half-open connection ends after it
-  base::Duration tls_timeout = greeting_patience;    // for the handshake and the first bytes after it
+  // The timeout for a new connection's first bytes. It closes half-open connections.
+  base::Duration sniff_timeout = greeting_patience;
+  // The timeout for the TLS handshake and the first bytes after it.
+  base::Duration tls_timeout = greeting_patience;
   base::Duration refusal_write_timeout = base::seconds(1);
-  base::Duration accept_pause = base::milliseconds(100);  // after EMFILE, ENOBUFS and the like
+  // How long the listener stops accepting after an error such as EMFILE or ENOBUFS.
+  base::Duration accept_pause = base::milliseconds(100);
 };
 
-// Of all receptions together.
+// The connection counters of the listener. The Reception objects of all threads update the same counters.
 struct ListenerCounters {
   base::SharedCount accepted;
   base::SharedCount accept_errors;
-  base::SharedCount refused_full;     // over a connection limit
-  base::SharedCount evicted_silent;   // closed before they had spoken, to make room
-  base::SharedCount refused_unknown;  // garbage, TLS on a plain port or the reverse, a protocol without a handler
-  base::SharedCount failed_tls;       // handshakes
+  // The number of connections that were refused because a connection limit was reached.
+  base::SharedCount refused_full;
+  // The number of connections that were closed to make room before their protocol was known.
+  base::SharedCount evicted_silent;
+  // The number of connections that were refused for sending garbage, TLS to a plain-text port, plain text to a TLS
+  // port, or a protocol without a handler.
+  base::SharedCount refused_unknown;
+  // The number of failed TLS handshakes.
+  base::SharedCount failed_tls;
   base::SharedCount sniff_timeouts;
-  base::SharedCount silent_connections;  // now: their protocol is not known yet
-  base::SharedCount client_connections;  // now
+  // The current number of connections whose protocol is not known yet.
+  base::SharedCount silent_connections;
+  // The current number of client connections.
+  base::SharedCount client_connections;
   base::SharedCount client_connections_max;
-  base::SharedCount peer_connections;   // now
-  base::SharedCount probe_connections;  // now, beyond the clients' limit
-  base::SharedCount cure_connections;   // the same
+  // The current number of peer connections.
+  base::SharedCount peer_connections;
+  // The current number of connections that serve health probes beyond the client limit.
+  base::SharedCount probe_connections;
+  // The current number of connections that serve an operator's recovery requests beyond the client limit.
+  base::SharedCount cure_connections;
 };
 
-// Handlers outlive the listener; a null one refuses its protocol.
+// The handler for each protocol. The handlers must outlive the listener. If a handler is null, connections with its
+// protocol are refused.
 struct ListenerHandlers {
   StreamHandler* peer = nullptr;
   StreamHandler* http1 = nullptr;
@@ -83,13 +107,15 @@ struct ListenerHandlers {
 
 class Reception {
  public:
-  // `counters` and `sink` outlive it.
+  // `counters` and `sink` must outlive this object.
   Reception(ListenerHandlers handlers, ListenerOptions options, ListenerCounters& counters, base::LogSink& sink);
 
-  // Each serves a connection to its end.
+  // Both functions serve a connection until it closes. serve() takes a newly accepted socket, and take_over() takes a
+  // connection that another thread has transferred.
   Awaitable<void> serve(TcpSocket socket, PortPolicy policy);
   Awaitable<void> take_over(MovedConnection moved);
-  // From now on `move` takes the connections of clients, and has another Reception take_over() each of them.
+  // Makes this object pass every later client connection to `move` instead of serving it. `move` must call take_over()
+  // on another Reception with the connection.
   void move_clients_by(std::function<void(MovedConnection)> move) { move_client_ = std::move(move); }
   // Closes the connections whose protocol is not known yet.
   void end_silent() { silent_.end_all(); }
@@ -102,7 +128,8 @@ class Reception {
   static Awaitable<base::Result<Head>> read_head(Stream* stream);
   static Awaitable<base::Result<Head>> read_client_hello(Stream* stream, Head head);
   [[nodiscard]] bool is_of_client(const Head& head) const;
-  // Nothing when the connection has ended or moved.
+  // Detects the connection's protocol, performs the TLS handshake if there is one, and returns the first bytes. Returns
+  // nullopt if the connection failed, timed out, or was transferred to another thread.
   Awaitable<std::optional<Head>> open(Stream* stream, std::optional<Head> known, PortPolicy policy);
   Awaitable<base::Result<Head>> open_tls(Stream* stream, Head head, PortPolicy policy);
   [[nodiscard]] bool prefers_http1(const PortPolicy& policy) const;

@@ -1,6 +1,6 @@
-// Counts what this process refuses without a method of the API saying so: those refusals are counted by their method
-// and code. The counts are the process's own, because refusals happen in every layer and on every thread. Nothing but
-// the metrics reads them.
+// These counters record the connections, requests and watches that the process refuses outside an API method. Errors
+// that an API method returns are counted elsewhere, by method and status code. The counters are global because refusals
+// happen in every layer and on every thread. Only the metrics read them.
 #pragma once
 
 #include <array>

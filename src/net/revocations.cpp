@@ -52,7 +52,8 @@ bool Revocations::names(X509* certificate) const {
   return std::ranges::any_of(lists_, [&](const List& list) {
     X509_REVOKED* entry = nullptr;
     if (X509_CRL_get0_by_cert(list.entries.get(), &entry, certificate) != 1) return false;
-    // Two authorities may have one name, and count their serial numbers alike.
+    // Check that the CRL's signer really issued this certificate. Two CAs may have the same name and assign the same
+    // serial numbers.
     const bool is_of_signer = list.signer == nullptr || X509_verify(certificate, X509_get0_pubkey(list.signer)) == 1;
     ERR_clear_error();
     return is_of_signer;
@@ -62,7 +63,8 @@ bool Revocations::names(X509* certificate) const {
 bool Revocations::withdraws(const STACK_OF(X509) * chain) const {
   std::vector<X509*> path;
   for (int i = 0; !lists_.empty() && i < sk_X509_num(chain); ++i) path.push_back(sk_X509_value(chain, i));
-  // The chain ends at the first authority that is trusted. The files may hold those above it too.
+  // The verified chain stops at the first trusted CA. Extend it with that CA's issuers, which the CA files may also
+  // contain, so that they are checked too.
   for (std::size_t i = 0; i < authorities_.size() && !path.empty() && X509_self_signed(path.back(), 0) != 1; ++i) {
     const auto issuer = std::ranges::find_if(
         authorities_, [&](const Certificate& one) { return X509_check_issued(one.get(), path.back()) == X509_V_OK; });

@@ -1,6 +1,7 @@
-// Revocations: the certificates that authorities have withdrawn. A list withdraws what it names, by issuer and serial
-// number, and nothing else. Its dates, its scope and the key usage of its signer do not count: OpenSSL's own check takes
-// a fault in these for a fault of every certificate. Reads no file. Any thread.
+// Revocations checks certificates against certificate revocation lists (CRLs). A CRL revokes exactly the certificates
+// that it lists by issuer and serial number. Its dates, its scope and the key usage of its signer are ignored.
+// OpenSSL's own check is not used, because it rejects every certificate if one of those is wrong. The class reads no
+// files, and any thread may use it.
 #pragma once
 
 #include <string>
@@ -12,15 +13,18 @@ namespace whitewater::net {
 
 class Revocations {
  public:
-  // `text` has lists in PEM or DER, `authorities` is PEM. Returns what is wrong, or nothing.
+  // Loads the CRLs in `text` (PEM or DER) and verifies them against the CA certificates in `authorities` (PEM). Returns
+  // an error message, or an empty string on success.
   [[nodiscard]] std::string load(const std::string& text, const std::string& authorities);
-  // Whether a certificate of this verified chain is withdrawn, or an authority above it.
+  // Returns true if a certificate in this verified chain is revoked, or if a CA above the chain is.
   [[nodiscard]] bool withdraws(const STACK_OF(X509) * chain) const;
 
  private:
   struct List {
     std::unique_ptr<X509_CRL, Freed<X509_CRL_free>> entries;
-    X509* signer = nullptr;  // one of authorities_; null: another, such as an intermediate one that only clients show
+    // The element of `authorities_` that signed this CRL. It is null if another CA signed it, such as an intermediate
+    // CA that only clients present.
+    X509* signer = nullptr;
   };
   [[nodiscard]] bool parse(const std::string& text);
   [[nodiscard]] bool names(X509* certificate) const;

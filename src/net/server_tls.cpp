@@ -17,12 +17,13 @@ int choose_http(SSL* connection, const unsigned char** chosen, unsigned char* ch
 }
 
 int version_of(std::string_view text) {
-  if (text.empty()) return 0;  // to OpenSSL: no limit
+  if (text.empty()) return 0;  // OpenSSL treats 0 as "no limit".
   return text == "TLS1.3" ? TLS1_3_VERSION : TLS1_2_VERSION;
 }
 
-// By these names a client with several certificates chooses one. Without any it sends its first, so a bundle that would
-// not fit into the handshake is left out whole.
+// Makes the server send the names of its trusted CAs in the handshake, so that a client with several certificates can
+// choose the right one. If the names would not fit into the handshake, none are sent, and a client then presents its
+// first certificate.
 void name_authorities(const SharedContext& context) {
   constexpr int names_bytes_max = 24 << 10;
   const auto authorities = authorities_of(context);
@@ -32,14 +33,16 @@ void name_authorities(const SharedContext& context) {
   for (X509* one : authorities) SSL_CTX_add_client_CA(context.get(), one);
 }
 
-// Empty on success.
+// Applies the TLS versions and cipher suites of `rules` to `context`. Returns an error message, or an empty string on
+// success.
 std::string apply_rules(SSL_CTX* context, const ServerTlsRules& rules) {
   SSL_CTX_set_min_proto_version(context, version_of(rules.version_min));
   SSL_CTX_set_max_proto_version(context, version_of(rules.version_max));
   std::string list;
   for (const std::string& suite : rules.cipher_suites) {
     std::string name = OPENSSL_cipher_name(suite.c_str());
-    // Go, and so etcd, also has names without the hash at their end.
+    // Go, and therefore etcd, also accepts cipher suite names without the trailing hash, so try again with "_SHA256"
+    // appended.
     if (name == "(NONE)") name = OPENSSL_cipher_name((suite + "_SHA256").c_str());
     if (name == "(NONE)") return "cipher_suites: there is no " + suite;
     list.append(list.empty() ? "" : ":").append(name);

@@ -1,5 +1,6 @@
-// What a server shows and demands in TLS: from the texts of its files to the context that its connections share. Reads
-// no file and opens no socket. Any thread.
+// This file builds the TLS context that the server uses for all client connections, from the contents of the
+// certificate files. The context defines what the server presents and what it requires of clients. The code reads no
+// files and opens no sockets, and any thread may call it.
 #pragma once
 
 #include <string>
@@ -10,15 +11,20 @@
 namespace whitewater::net {
 
 struct ServerTlsRules {
-  std::string version_min = "TLS1.2";       // or "TLS1.3"
-  std::string version_max;                  // the same; empty: the newest
-  std::vector<std::string> cipher_suites;   // of TLS 1.2, by their standard names; empty: OpenSSL's choice
-  std::vector<std::string> client_hosts{};  // a client's certificate must be valid for one; empty: any will do
+  // The oldest accepted TLS version: "TLS1.2" or "TLS1.3".
+  std::string version_min = "TLS1.2";
+  // The newest accepted TLS version: "TLS1.2", "TLS1.3", or empty for no limit.
+  std::string version_max;
+  // The allowed TLS 1.2 cipher suites, by their standard names. If the list is empty, OpenSSL's defaults apply.
+  std::vector<std::string> cipher_suites;
+  // A client's certificate must be valid for one of these hosts. If the list is empty, its host names are not checked.
+  std::vector<std::string> client_hosts{};
 };
 
-// HTTP/1.1 and HTTP/2 by ALPN.
+// Creates the TLS context for client connections. It offers HTTP/1.1 and HTTP/2 through ALPN.
 [[nodiscard]] TlsContext make_server_tls(const TlsTexts& texts, const ServerTlsRules& rules = {});
-// Before the handshake: a client that offers both gets HTTP/1.1 on this connection.
+// Makes ALPN choose HTTP/1.1 on this connection if the client offers both HTTP/1.1 and HTTP/2. Call it before the
+// handshake.
 void prefer_http1(SSL* connection);
 
 }  // namespace whitewater::net

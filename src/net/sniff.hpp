@@ -1,4 +1,5 @@
-// Tells the protocols of the one port apart by the first bytes of a connection. Pure.
+// Clients and peers can share one port. These functions detect a connection's protocol from its first bytes, and do no
+// I/O.
 #pragma once
 
 #include <cstddef>
@@ -9,29 +10,31 @@ namespace whitewater::net {
 // The first bytes of each frame of the peer protocol (net/peer/frame.hpp).
 inline constexpr std::string_view frame_magic{"\xabWWR", 4};
 
-// Each protocol that a member offers by ALPN begins with this (net/member_tls.hpp).
+// The prefix of every ALPN protocol name that a member offers to another member (net/member_tls.hpp).
 inline constexpr std::string_view member_protocol_prefix = "whitewater-member/";
 
 enum class Protocol {
-  need_more,  // the bytes so far fit more than one
-  peer,       // frame_magic
-  http2,      // the preface "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-  http1,      // a request line's method
-  tls,        // a ClientHello
+  need_more,  // The bytes so far are too few to identify the protocol.
+  peer,       // The bytes begin with `frame_magic`.
+  http2,      // The bytes begin with HTTP/2's connection preface ("PRI * HTTP/2.0" and so on).
+  http1,      // The bytes begin with an HTTP method.
+  tls,        // The bytes begin a TLS ClientHello.
   unknown,
 };
 
-// No answer needs more bytes than this.
+// sniff() needs at most this many bytes to identify a protocol.
 inline constexpr std::size_t sniff_bytes_max = 24;
-// The listener reads up to this much at once, so that a small request is complete after one system call. Every handler
-// has room for as much.
+// The maximum size of the listener's first read from a connection. It lets a small request arrive completely with one
+// system call. Every protocol handler must be able to take this many bytes.
 inline constexpr std::size_t head_bytes_max = 4096;
 static_assert(head_bytes_max >= sniff_bytes_max);
 
 [[nodiscard]] Protocol sniff(std::string_view head);
-// Of bytes that begin a ClientHello: whether they hold its first record, or as much of it as a head may have.
+// Returns true if `head`, which begins a TLS ClientHello, contains the complete first record or at least
+// `head_bytes_max` bytes.
 [[nodiscard]] bool has_client_hello(std::string_view head);
-// This only chooses the context that judges the handshake, so a false claim gains nothing.
+// Returns true if the ClientHello in `head` contains a member's ALPN protocol name. The result only selects the TLS
+// context that verifies the handshake, so a client gains nothing by faking the name.
 [[nodiscard]] bool offers_member_tls(std::string_view head);
 
 }  // namespace whitewater::net

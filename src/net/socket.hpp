@@ -1,6 +1,7 @@
-// TcpSocket and TcpAcceptor: Asio's, with a layout that does not depend on the backend. They also carry Unix sockets, which
-// have no endpoint here. Asio's composed operations, such as async_write, take a TcpSocket. Used on the thread of their executor.
-// One that was moved from may only be destroyed or assigned to.
+// TcpSocket and TcpAcceptor wrap Asio's classes so that their memory layout is the same for io_uring and epoll. They
+// can also hold Unix sockets, for which they report no endpoint. Asio's composed operations, such as async_write,
+// accept a TcpSocket. Use the objects only on the thread of their executor. A moved-from object may only be destroyed
+// or assigned to.
 #pragma once
 
 #include <array>
@@ -21,7 +22,7 @@ class TcpSocket {
   using executor_type = Executor;
   using lowest_layer_type = TcpSocket;
 
-  // Closed until async_connect().
+  // Creates a socket that stays closed until async_connect() is called.
   explicit TcpSocket(const Executor& executor);
   [[nodiscard]] static base::Result<TcpSocket> adopt(const Executor& executor, base::UniqueFd descriptor);
   TcpSocket(TcpSocket&& other) noexcept;
@@ -30,11 +31,11 @@ class TcpSocket {
 
   [[nodiscard]] executor_type get_executor() const;
   [[nodiscard]] TcpSocket& lowest_layer() { return *this; }
-  // -1 when it is closed.
+  // Returns the file descriptor, or -1 if the socket is closed.
   [[nodiscard]] int native_handle() const;
   [[nodiscard]] bool is_open() const { return native_handle() >= 0; }
 
-  // These three end what is under way with operation_aborted.
+  // cancel(), close() and release() make all pending operations complete with operation_aborted.
   void cancel();
   void close();
   [[nodiscard]] base::UniqueFd release();
@@ -61,7 +62,7 @@ class TcpSocket {
   struct Backend;
   using Transferred = Completion<error_code, std::size_t>;
 
-  // The first buffers of a sequence: as many as async_write passes at once.
+  // A copy of the first buffers of a buffer sequence. It holds as many as async_write passes to a single write.
   struct Gathered {
     std::array<asio::const_buffer, 16> buffers;
     std::size_t count = 0;
@@ -92,20 +93,20 @@ class TcpSocket {
 
 class TcpAcceptor {
  public:
-  // A closed one. Those that listen come from net/listen.hpp.
+  // Creates a closed acceptor. To get one that listens, use the functions in net/listen.hpp.
   explicit TcpAcceptor(const Executor& executor);
   [[nodiscard]] static base::Result<TcpAcceptor> adopt(const Executor& executor, base::UniqueFd listening);
   TcpAcceptor(TcpAcceptor&& other) noexcept;
   TcpAcceptor& operator=(TcpAcceptor&& other) noexcept;
   ~TcpAcceptor();
 
-  // -1 when it is closed.
+  // Returns the file descriptor, or -1 if the acceptor is closed.
   [[nodiscard]] int native_handle() const;
   [[nodiscard]] bool is_open() const { return native_handle() >= 0; }
   [[nodiscard]] Endpoint local_endpoint() const;
   void close();
 
-  // A connection that the kernel has established already. It does not wait.
+  // Accepts a connection that the kernel has already established, without waiting. Returns nullopt if there is none.
   [[nodiscard]] std::optional<TcpSocket> accept_now();
   template <class Token>
   auto async_accept(Token&& token) {

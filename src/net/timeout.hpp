@@ -1,6 +1,7 @@
-// Time-outs for one-shot awaits (dial, handshake, sniff, exchange). Steady-state reads and writes use a Watchdog instead
-// (net/watchdog.hpp): re-arming a timer for each of them costs more than the read itself. Asio's cancel_after is not used,
-// because its timer depends on the backend.
+// This file provides timeouts for one-off operations, such as a dial, a handshake, protocol detection or a single
+// request. Steady-state reads and writes use a Watchdog instead (net/watchdog.hpp), because re-arming a timer for each
+// read costs more than the read itself. Asio's cancel_after is not used, because its timer type differs between
+// io_uring and epoll.
 #pragma once
 
 #include <boost/asio/bind_cancellation_slot.hpp>
@@ -16,7 +17,8 @@
 
 namespace whitewater::net {
 
-// Cancels the operation that is bound to slot(): after `limit`, or when the awaiting coroutine is cancelled.
+// TimeLimit cancels the operation that is bound to slot() when `limit` has elapsed, or when the awaiting coroutine is
+// cancelled.
 class TimeLimit {
  public:
   TimeLimit(const Executor& executor, base::Duration limit, asio::cancellation_slot of_coroutine);
@@ -26,7 +28,7 @@ class TimeLimit {
   [[nodiscard]] bool has_passed() const { return state_->has_passed; }
 
  private:
-  // Shared with the timer's handler, which may be queued already when this object ends.
+  // This state is shared with the timer's handler, which may already be queued when the TimeLimit is destroyed.
   struct State {
     asio::cancellation_signal signal;
     bool has_passed = false;
@@ -40,12 +42,14 @@ struct Within {
   base::Duration limit;
 };
 
-// A completion token for one operation: `auto [error, size] = co_await socket.async_read_some(buffer,
-// within(seconds(5)))`. An operation that ran out of time ends with operation_aborted.
+// Returns a completion token that puts a timeout on one operation. An operation that times out completes with
+// operation_aborted. Example:
+// `auto [error, size] = co_await socket.async_read_some(buffer, within(seconds(5)))`
 inline Within within(base::Duration limit) { return {limit}; }
 
-// Runs `task` for at most `limit`: its result, or Errc::timed_out when it had to be cancelled and has ended. A
-// cancellation from outside is passed into the task and comes out as operation_aborted.
+// Runs `task` and returns its result. If it takes longer than `limit`, the function cancels it, waits until it has
+// finished, and returns Errc::timed_out. If the caller is cancelled, the cancellation is forwarded to the task, and the
+// function throws operation_aborted.
 template <class T>
 Awaitable<base::Result<T>> with_timeout(Awaitable<base::Result<T>> task, base::Duration limit) {
   const auto executor = co_await asio::this_coro::executor;
@@ -59,7 +63,7 @@ Awaitable<base::Result<T>> with_timeout(Awaitable<base::Result<T>> task, base::D
     if (!is_cancelled(failure.code())) throw;
     result = failure.code();
   }
-  // A task may also return the error of its cancelled operation instead of throwing.
+  // A cancelled task may return the cancellation error instead of throwing it, so both cases are handled from here on.
   if (result.has_value() || !is_cancelled(result.error())) co_return result;
   if (state.cancelled() != asio::cancellation_type::none) throw_cancelled();
   if (time.has_passed()) co_return base::Errc::timed_out;

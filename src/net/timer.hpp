@@ -1,4 +1,5 @@
-// Timer: Asio's steady timer, with a layout that does not depend on the backend. Used on the thread of its executor.
+// Timer wraps Asio's steady timer so that its memory layout is the same for io_uring and epoll. Use it only on the
+// thread of its executor.
 #pragma once
 
 #include <memory>
@@ -10,12 +11,12 @@ namespace whitewater::net {
 
 class Timer {
  public:
-  // It never expires until expires_after() is called. The first timer or socket of a reactor makes its ring, and throws
-  // boost::system::system_error if the kernel refuses that.
+  // Creates a timer that does not expire until expires_after() is called. Creating the first timer or socket of a
+  // reactor sets up the reactor's io_uring, and throws boost::system::system_error if the kernel refuses that.
   explicit Timer(const Executor& executor);
   ~Timer();
 
-  // Both end the waits with operation_aborted.
+  // expires_after() and cancel() make all pending waits complete with operation_aborted.
   void expires_after(base::Duration duration);
   void cancel();
 

@@ -29,7 +29,8 @@ struct ContextOwner {
   }
 };
 
-// The deleter of a SharedContext. It holds what one thread has for itself, and keeps the rest alive.
+// The deleter of a SharedContext. It holds one thread's list of open connections, and keeps alive the context data that
+// all threads share.
 struct ThreadsPart {
   void operator()(SSL_CTX* /*context*/) { owner.reset(); }
 
@@ -65,7 +66,8 @@ std::int64_t expiry_of(const Certificate& certificate) {
   return std::int64_t{days} * 86'400 + seconds;
 }
 
-// A certificate is worth no more than the authority that issued it.
+// Returns the time at which this side's certificate stops being usable: the earliest expiry in its chain, including the
+// CA that issued it. Returns 0 if there is no certificate.
 std::int64_t first_expiry(const TlsTexts& texts, const std::vector<Certificate>& authorities) {
   const auto chain = certificates_in(texts.certificates);
   if (chain.empty()) return 0;
@@ -78,7 +80,8 @@ std::int64_t first_expiry(const TlsTexts& texts, const std::vector<Certificate>&
   return of_issuer == 0 ? own : std::min(own, of_issuer);
 }
 
-// Each of these two returns what is wrong, or nothing.
+// use_certificate() installs this side's certificate and key, and use_authorities() installs the trusted CAs. Both
+// return an error message, or an empty string on success.
 std::string use_certificate(SSL_CTX* context, const TlsTexts& texts) {
   const auto chain = certificates_in(texts.certificates);
   if (chain.empty()) return "the certificate: the file holds none in PEM form, or a damaged one";
@@ -117,10 +120,11 @@ TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX
   owner->verify = std::move(verify);
   SSL_CTX* context = owner->context.get();
   WW_ASSERT(context != nullptr);
-  // A resumed session would skip the check of the other side's certificate, which may be withdrawn by now.
+  // Disable session resumption. A resumed session would skip the check of the peer's certificate, which may have been
+  // revoked since.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
-  // AES-128 takes less CPU than AES-256, which OpenSSL would prefer. etcd chooses it too.
+  // Prefer AES-128, as etcd does. It takes less CPU time than AES-256, which OpenSSL prefers by default.
   SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
@@ -210,7 +214,8 @@ bool is_valid_for(X509* certificate, const std::vector<std::string>& hosts) {
   constexpr unsigned flags = X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS;
   return std::ranges::any_of(hosts, [&](std::string host) {
     if (host.ends_with('.')) host.pop_back();
-    if (host.empty() || host.starts_with('.')) return false;  // OpenSSL would take it for a whole domain
+    // Reject a host with a leading dot, because OpenSSL would match it against every name in that domain.
+    if (host.empty() || host.starts_with('.')) return false;
     return X509_check_ip_asc(certificate, host.c_str(), 0) == 1 ||
            X509_check_host(certificate, host.data(), host.size(), flags, nullptr) == 1;
   });

@@ -1,5 +1,6 @@
-// What the TLS of clients (server_tls.hpp) and that of members (member_tls.hpp) share: from the texts of their files to
-// OpenSSL's context, and the checks of the other side's certificate. Reads no file and opens no socket. Any thread.
+// This file has the TLS code that client connections (server_tls.hpp) and member connections (member_tls.hpp) have in
+// common. It builds an OpenSSL context from the contents of the certificate files, and verifies the peer's certificate.
+// It reads no files and opens no sockets, and any thread may call it.
 #pragma once
 
 #include <openssl/types.h>
@@ -13,54 +14,70 @@
 
 namespace whitewater::net {
 
-// PEM texts, but for the secrets.
+// The contents of the TLS files. All fields except `secrets` are in PEM format.
 struct TlsTexts {
-  std::string certificates{};  // the own one first, then the authorities between it and the root
+  // This side's certificate, followed by the intermediate CA certificates that lead to the root.
+  std::string certificates{};
   std::string key{};
-  std::string authorities{};  // the other side needs a certificate of one of them; empty: none is asked for
-  std::string revocations{};  // certificates that the authorities have withdrawn, also in DER; empty: none
-  std::string secrets{};      // of members, one on each line
-  // What a member shows when it dials; empty: the same as when it accepts.
+  // The trusted CA certificates. The peer must present a certificate from one of them. If this is empty, no certificate
+  // is requested.
+  std::string authorities{};
+  // The certificate revocation lists, which may also be in DER format. It is empty if there are none.
+  std::string revocations{};
+  // The members' shared secrets, one per line.
+  std::string secrets{};
+  // The certificate chain and key that a member presents on outgoing connections. If they are empty, it uses
+  // `certificates` and `key` there too.
   std::string dial_certificates{};
   std::string dial_key{};
   friend bool operator==(const TlsTexts&, const TlsTexts&) = default;
 };
 
-// Also owns what its callbacks use, so a connection keeps it until its handshake is over.
+// A shared OpenSSL context. The pointer also owns the data that the context's callbacks use, so a connection must keep
+// a copy until its handshake has finished.
 using SharedContext = std::shared_ptr<SSL_CTX>;
 
 struct TlsContext {
-  SharedContext context{};          // null: the texts are not usable
-  std::string problem{};            // then why
-  std::int64_t expires_unix_s = 0;  // when the own certificate stops being valid; 0: there is none
-  std::string warning{};            // names what will not work although the files are usable
+  // The OpenSSL context, or null if the TLS files are unusable.
+  SharedContext context{};
+  // The error message if `context` is null.
+  std::string problem{};
+  // The time at which this side's certificate stops being valid, or 0 if there is no certificate.
+  std::int64_t expires_unix_s = 0;
+  // A warning about what will not work even though the files are usable, or an empty string.
+  std::string warning{};
 };
 
-// With the own certificate and the authorities, as far as the texts have them. `verify` judges the other side's
-// certificate where one is asked for.
+// Creates a TLS context with the certificate and the trusted CAs that `texts` contains. `verify` is called to check the
+// peer's certificate if the context requests one.
 [[nodiscard]] TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX*)> verify,
                                       bool needs_certificate = true);
-// For a client of this host. The texts have authorities, and may lack a certificate.
+// Creates a TLS context for a client that connects to `host`. `texts` must contain CA certificates, and its client
+// certificate is optional.
 [[nodiscard]] TlsContext make_client_context(const TlsTexts& texts, const std::string& host, bool offers_http2 = true);
-// The same context, with a list of connections of its own (see TlsReview). Parses nothing.
+// Returns a handle to the same OpenSSL context for use on another thread. The handle has its own list of open
+// connections (see TlsReview). The certificates are not parsed again.
 [[nodiscard]] SharedContext for_another_thread(const SharedContext& context);
-// They live as long as the context.
+// Returns the trusted CA certificates of `context`. The pointers stay valid for as long as the context exists.
 [[nodiscard]] std::vector<X509*> authorities_of(const SharedContext& context);
-// Whether the other side of an open connection, which an earlier context has let in, is trusted by this one too. Dates
-// and names are not looked at again: a renewed certificate must not cost its holder a connection.
+// Returns true if `context` still trusts the peer of an open connection that an earlier context accepted. Validity
+// dates and names are not checked again, because a peer must not lose its connection when it has renewed its
+// certificate.
 [[nodiscard]] bool still_trusts(const SharedContext& context, const SSL* connection);
-// Whether an authority of one context is, or was issued by, an authority of the other.
+// Returns true if a CA certificate of `some` is also a CA certificate of `others`, or was issued by one.
 [[nodiscard]] bool share_authority(const SharedContext& some, const SharedContext& others);
-// Whether the chain leads to an authority, nothing in it has expired, and `is_named` accepts its first.
+// Returns true if the chain leads to a trusted CA, none of its certificates has expired, and `is_named` accepts the
+// leaf certificate.
 [[nodiscard]] bool verify_chain(X509_STORE_CTX* chain, const std::function<bool(X509*)>& is_named);
-// By its alternative names, for one of these DNS names or IP addresses.
+// Returns true if the certificate's subject alternative names match one of `hosts`, which are DNS names or IP
+// addresses.
 [[nodiscard]] bool is_valid_for(X509* certificate, const std::vector<std::string>& hosts);
-// Empty unless it has exactly one.
+// Returns the common name of the certificate's subject, or an empty string if it has none or more than one.
 [[nodiscard]] std::string common_name_of(const X509* certificate);
 
 [[nodiscard]] std::string chosen_protocol(const SSL* connection);
-// For ALPN's callback: the first of `own` that is offered. Both are lists as ALPN writes them. `chosen` points into
-// `own`, which must outlive the callback.
+// Implements the ALPN selection callback: it chooses the first protocol in `own` that is also in `offered`. Both lists
+// are in ALPN's wire format. `chosen` will point into `own`, so `own` must outlive the callback.
 [[nodiscard]] int choose_protocol(std::string_view own, const unsigned char* offered, unsigned int offered_size,
                                   const unsigned char** chosen, unsigned char* chosen_size);
 

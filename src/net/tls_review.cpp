@@ -9,7 +9,8 @@
 namespace whitewater::net {
 namespace {
 
-// All that a verdict depends on. A crowd of clients mostly shares a few certificates.
+// Returns a cache key with everything that the verification of a connection depends on: its ALPN protocol and the
+// peer's certificate chain. Caching pays off because many clients usually share a few certificates.
 std::string proof_of(const SSL* connection) {
   const X509* own = SSL_get0_peer_certificate(connection);
   if (own == nullptr) return {};
@@ -42,7 +43,8 @@ std::size_t TlsReview::step(const SharedContext& in_force) {
       if (open.on_withdrawn) open.on_withdrawn();
     }
   }
-  // Whoever else holds an earlier context may be in a handshake, and join its list later.
+  // Drop an old context only when nobody else holds it. Another holder may be in a handshake, and would add its
+  // connection to the context's list later.
   std::erase_if(earlier_, [](const SharedContext& one) { return one.use_count() == 1 && connections_of(one).empty(); });
   return found;
 }

@@ -1,6 +1,6 @@
-// TlsReview: judges open connections again when the files of their TLS have changed, and ends those whose secret,
-// authority or certificate is withdrawn. Such a connection is told first, so that an honest other side can finish its
-// requests and connect again. Has no clock and opens no socket; runs on the thread of its connections.
+// TlsReview verifies the open connections again after the TLS files have changed. It closes those whose secret, CA or
+// certificate is no longer trusted. Such a connection is notified first, so that a legitimate peer can finish its
+// requests and reconnect. The class reads no clock and opens no sockets. It runs on the thread of its connections.
 #pragma once
 
 #include <boost/intrusive/list.hpp>
@@ -13,28 +13,32 @@
 
 namespace whitewater::net {
 
-// A connection after its handshake. It leaves its list when it is destroyed.
+// An entry in the list of established TLS connections. The entry removes itself from its list when it is destroyed.
 struct OpenTls : boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
   const SSL* connection = nullptr;
-  // Neither may destroy a connection.
-  std::function<void()> on_withdrawn;  // may be empty
+  // `on_withdrawn` is called when the peer is no longer trusted, and `end` is called after a grace period to close the
+  // connection. Neither callback may destroy any connection.
+  std::function<void()> on_withdrawn;  // This callback may be empty.
   std::function<void()> end;
   bool is_withdrawn = false;
   int steps_withdrawn = 0;
 };
 using OpenTlsList = boost::intrusive::list<OpenTls, boost::intrusive::constant_time_size<false>>;
 
-// The connections that this context, one of make_context(), was the last to judge.
+// Returns the list of open connections that were most recently verified with `context`. The context must come from
+// make_context().
 [[nodiscard]] OpenTlsList& connections_of(const SharedContext& context);
 
 class TlsReview {
  public:
   static constexpr int grace_steps = 3;
-  // Different certificates in one step: each costs signature checks on the reactor.
+  // The maximum number of distinct certificates that one step() verifies. Each of them costs signature checks on the
+  // reactor's thread.
   static constexpr std::size_t checks_per_step_max = 128;
 
   void on_replaced(SharedContext earlier) { earlier_.push_back(std::move(earlier)); }
-  // Returns how many connections it has found to be withdrawn.
+  // Verifies a batch of connections against `in_force`, the current context, and closes those whose grace period is
+  // over. Returns how many connections it newly found to be untrusted.
   std::size_t step(const SharedContext& in_force);
 
  private:

@@ -11,7 +11,8 @@ namespace {
 
 constexpr base::Duration meter_interval = base::milliseconds(10);
 constexpr base::Duration idle_interval = base::milliseconds(100);
-// After so much work the very next turn is measured, so that a run of long turns is not added up.
+// If a sample finds at least this much CPU time, the meter samples again after the very next event loop iteration. That
+// keeps consecutive long iterations from being counted as one.
 constexpr base::Duration busy_time_min = base::milliseconds(1);
 
 }  // namespace
@@ -24,7 +25,7 @@ base::Duration thread_cpu_time() {
 }
 
 Awaitable<void> TurnMeter::run() {
-  // The turn that starts the meter still belongs to the start of its owner.
+  // Skip the current event loop iteration, because it still contains the start-up work of the meter's owner.
   co_await asio::post(use_awaitable);
   base::Duration before = thread_cpu_time();
   base::Instant busy_at = now();
@@ -40,7 +41,7 @@ Awaitable<void> TurnMeter::run() {
     turn = thread_cpu_time() - before;
     const base::Instant ended = now();
     if (turn >= busy_time_min && 2 * turn >= ended - began) busy_at = ended;
-    // A long pause may have held many turns. The last of them has delayed this look.
+    // A long sleep may span many event loop iterations. The delay of this wake-up shows how long the last of them took.
     const base::Duration delay = std::max(ended - began - pause, base::Duration(0));
     longest_ = std::max(longest_, is_idle ? std::min(turn, meter_interval + delay) : turn);
   }

@@ -1,10 +1,10 @@
-// TurnMeter: the longest turn of the reactor, in CPU time of its thread. A turn is everything that runs between two looks
-// at the sockets and timers, be it one long handler or thousands of short ones: that is what a heartbeat waits for. Owned
-// by the server; its reactor's thread.
+// TurnMeter measures the longest iteration ("turn") of the event loop, in CPU time of the reactor's thread. A turn is
+// everything that runs between two polls of the sockets and timers, whether that is one long handler or thousands of
+// short ones. A heartbeat can be delayed by that long. The server owns the meter and runs it on its reactor's thread.
 //
-// The meter takes its own turn every 10 ms and reads the thread's clock, so a request costs it nothing. Its value is an
-// upper bound: it may include up to 10 ms of earlier turns, and the turn in which the meter's timer is delivered. A thread
-// that mostly rests is looked at every 100 ms, so the first 90 ms of the turn that ends its rest may not be counted.
+// The meter wakes up every 10 ms and reads the thread's CPU clock, so it adds no cost to a request. Its value is an
+// upper bound: it may include up to 10 ms of earlier turns, and the turn in which the meter's timer fires. A mostly
+// idle thread is sampled only every 100 ms, so up to 90 ms of the first busy turn may be missed.
 #pragma once
 
 #include "net/reactor.hpp"
@@ -15,7 +15,7 @@ namespace whitewater::net {
 
 class TurnMeter {
  public:
-  // Measures until cancelled.
+  // Samples the event loop until the coroutine is cancelled.
   Awaitable<void> run();
   [[nodiscard]] base::Duration longest() const { return longest_; }
 

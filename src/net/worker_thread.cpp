@@ -13,7 +13,8 @@
 namespace whitewater::net {
 namespace {
 
-// Linux has a priority for each thread. The lowest would not do: the work takes locks that the reactor needs.
+// Lowers the priority of the calling thread only; Linux keeps a nice value per thread. It avoids the lowest priority,
+// because the thread takes locks that the reactor also needs.
 void lower_own_priority() {
   constexpr int niceness = 10;
   const int of_process = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::getpid()));
@@ -35,7 +36,7 @@ Awaitable<void> WorkerThread::run_to_end(std::function<void()> work, std::functi
   Event ended(executor);
   std::exception_ptr failure;
   if (!thread_ && priority_ == Priority::low) asio::post(started(thread_, name_), lower_own_priority);
-  // The work guard keeps the reactor running until the work is back.
+  // The work guard keeps the reactor running until the worker thread has posted the completion.
   asio::post(started(thread_, name_), [&, executor, running = asio::make_work_guard(executor)] {
     try {
       work();

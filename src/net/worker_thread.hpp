@@ -1,8 +1,8 @@
-// WorkerThread: runs work that waits for a disk beside the reactor, one piece after the other. The thread begins with
-// the first piece. Called on its reactor's thread.
+// WorkerThread runs work that blocks on disk I/O outside the reactor's thread, one job at a time. The thread starts
+// with the first job. Call the class on the reactor's thread.
 //
-// The one rule for cancelling: run() never returns before its work has ended. So the work may use the caller's locals, such as
-// a view of the store, and they are destroyed on the reactor's thread.
+// run() never returns before its job has finished, even if the caller is cancelled. The job may therefore use the
+// caller's local variables, such as a view of the store, and those are destroyed on the reactor's thread.
 #pragma once
 
 #include <boost/asio/thread_pool.hpp>
@@ -15,15 +15,17 @@ namespace whitewater::net {
 
 class WorkerThread {
  public:
-  enum class Priority : std::uint8_t { normal, low };  // low: requests go first where cores are short
+  // With `low` priority, the threads that serve requests take precedence when the CPU cores are all busy.
+  enum class Priority : std::uint8_t { normal, low };
 
-  // `name` is what `top -H` shows: a literal of at most 15 characters.
+  // `name` is the thread name that `top -H` shows. It must be a string literal of at most 15 characters.
   explicit WorkerThread(const char* name, Priority priority = Priority::normal) : name_(name), priority_(priority) {}
   WorkerThread(const WorkerThread&) = delete;
   WorkerThread& operator=(const WorkerThread&) = delete;
 
-  // Returns what `work` returns, and throws what it throws. A cancelled call runs `on_cancel`, by which long work can be told to
-  // stop. It then waits without blocking the reactor, and throws operation_aborted.
+  // Runs `work` on the worker thread and returns its result or rethrows its exception. If the caller is cancelled,
+  // run() calls `on_cancel`, which can signal long work to stop. It then waits for the work without blocking the
+  // reactor, and throws operation_aborted.
   template <class Work, class Result = std::invoke_result_t<Work&>>
   Awaitable<Result> run(Work work, std::function<void()> on_cancel = {}) {
     if constexpr (std::is_void_v<Result>) {
@@ -43,7 +45,7 @@ class WorkerThread {
   std::optional<asio::thread_pool> thread_;
 };
 
-// Starts a pool of one thread under this name, unless it runs already.
+// Returns the pool in `thread`. If there is none yet, it first starts a pool with one thread named `name`.
 asio::thread_pool& started(std::optional<asio::thread_pool>& thread, const char* name);
 
 }  // namespace whitewater::net

@@ -11,10 +11,11 @@
 namespace whitewater::gateway {
 namespace {
 
-// Messages of a stream up to here are copied, so that several of them leave in one write.
+// A stream's messages up to this size are copied into the output buffer, so that several of them can be sent with one
+// write.
 constexpr std::size_t copied_bytes_max = 1UL << 10;
-// Messages that follow each other at once gather up to here. With the last one they stay below the 4 KiB that a stream
-// may hold for ever.
+// When another message follows immediately, a stream's unsent output may accumulate up to this size. Together with one
+// more copied message, it stays below the 4 KiB that a stream may hold indefinitely.
 constexpr std::size_t followed_bytes_max = 2816;
 
 bool is_grpc(std::string_view content_type) {
@@ -39,7 +40,8 @@ service::CallContext grpc_context_of(const net::Http2Stream& stream) {
   return context;
 }
 
-// Null for every other request.
+// Returns the method if the stream is a unary gRPC call that the server has admitted. Returns null for every other
+// request.
 const api::Method* admitted_unary_method(const net::Http2Stream& stream) {
   if (!stream.is_admitted() || stream.method() != "POST" || !is_grpc(stream.headers().get("content-type")))
     return nullptr;
@@ -65,7 +67,7 @@ void write_copy(GrpcCall& call, const service::Reply<api::Response>& reply) {
   call.write(std::move(message));
 }
 
-// Returns when the client has taken the response.
+// Writes the response without first copying it into one buffer, and returns when the client has received it.
 net::Awaitable<void> write_outline(GrpcCall* call, const service::Reply<api::Response>* reply) {
   api::Outline outline = api::outline_of(reply->header, reply->response);
   const api::MessagePart part = api::part_of(reply->response);
@@ -78,7 +80,8 @@ net::Awaitable<void> end_large(GrpcCall* call, service::Outcome* outcome) {
   call->accept();
   call->stream().set_urgency(net::Http2Urgency::bulk);
   if (!outcome->chunks) {
-    // The response exists already, and may be of a write that has taken effect: it counts whether it fits or not.
+    // Charge the response to the memory budget even if it does not fit. It already exists, and may belong to a write
+    // that has taken effect.
     net::MemoryShare::Part memory(call->stream().answers());
     memory.hold(api::memory_bytes(outcome->response));
     co_await write_outline(call, outcome);
@@ -91,7 +94,7 @@ net::Awaitable<void> end_large(GrpcCall* call, service::Outcome* outcome) {
     co_await call->write_part(std::move(*chunk));
     chunk = co_await service::read_chunk(outcome->chunks.get());
     if (!chunk) {
-      // The message has begun, so that its client can be told only by a reset.
+      // Part of the message has already been sent, so the only way to report the error is to reset the stream.
       call->stream().cancel_handler();
       net::throw_cancelled();
     }
@@ -99,8 +102,9 @@ net::Awaitable<void> end_large(GrpcCall* call, service::Outcome* outcome) {
   call->end();
 }
 
-// A failure of the system must not reach the replica, which may be in the middle of its work. A coroutine meets it again, and
-// ends the member in order and with its exit code.
+// Reads the response's key-value pairs from the store, and returns false if that throws. The exception must not
+// propagate into the replica, which may be in the middle of its own work. The caller retries in a coroutine instead,
+// where the same failure stops the member cleanly and with the right exit code.
 bool try_to_read_pairs(service::OutcomeOrRefusal& outcome) {
   try {
     service::read_pairs(outcome);
@@ -110,7 +114,8 @@ bool try_to_read_pairs(service::OutcomeOrRefusal& outcome) {
   }
 }
 
-// False for an answer that has to wait for its client.
+// Sends an error or a small response, finishes the call, and returns true. Returns false without sending anything if
+// the response is large and must be streamed at the client's pace.
 bool end_at_once(GrpcCall& call, const service::OutcomeOrRefusal& outcome) {
   if (outcome && outcome->is_large()) return false;
   if (outcome) write_copy(call, *outcome);
@@ -129,7 +134,7 @@ class GrpcStream final : public service::ClientStream {
   GrpcStream(GrpcCall& call, const api::Method& method) : call_(call), method_(method) {}
 
   net::Awaitable<std::optional<api::Request>> read() override {
-    // Some clients wait for the answer's head before they send their first message.
+    // Send the response headers now, because some clients wait for them before they send their first message.
     if (!call_.stream().has_ended()) call_.accept();
     const GrpcCall::Message message = co_await call_.read();
     if (message && !*message) co_return std::nullopt;
@@ -138,7 +143,8 @@ class GrpcStream final : public service::ClientStream {
     co_return std::move(*request);
   }
 
-  // A slow client holds one short message in memory, or what a longer one refers to.
+  // Sends one response message, and waits if the client is slow. While it waits, the stream holds only a copy of a
+  // short message, or the data that a long message refers to.
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
     if (call_.stream().has_ended()) net::throw_cancelled();
     if (const auto refused = service::read_pairs(reply.response)) end_early(*refused);
@@ -159,7 +165,8 @@ class GrpcStream final : public service::ClientStream {
   void abort() override { call_.stream().abort(); }
 
  private:
-  // The method may read in one of its tasks: all of them end.
+  // Finishes the call with an error and cancels the whole handler. Throwing alone would not be enough, because the
+  // method may read the stream in one of several tasks, and all of them must stop.
   [[noreturn]] void end_early(const api::Status& refusal) {
     if (!call_.stream().has_ended()) call_.end(refusal);
     call_.stream().cancel_handler_soon();

@@ -1,5 +1,5 @@
-// GrpcGateway: the API over gRPC. It turns bytes into requests and responses into bytes, and knows no method by name.
-// Owned by the Frontend; runs on the thread of the clients' connections.
+// GrpcGateway serves the API over gRPC. It decodes requests and encodes responses generically, without code for
+// individual methods. The Frontend owns it, and it runs on the thread of the client connections.
 #pragma once
 
 #include "gateway/grpc/call.hpp"
@@ -10,7 +10,8 @@ namespace whitewater::gateway {
 
 class GrpcGateway final : public net::Http2Handler {
  public:
-  // All outlive it. `bodies` counts the memory of long requests. `others` takes the requests that are not gRPC.
+  // All objects that are passed in must outlive the gateway. `bodies` is the memory budget for large requests. `others`
+  // handles the requests that are not gRPC.
   GrpcGateway(service::Boundary& services, std::size_t message_bytes_max, net::Watchdog& watchdog,
               net::MemoryShare& bodies, net::Http2Handler* others = nullptr)
       : services_(services),
@@ -20,21 +21,24 @@ class GrpcGateway final : public net::Http2Handler {
         others_(others) {}
 
   net::Awaitable<void> serve(net::Http2Stream* stream) override;
-  // For a unary call whose request has arrived with its head, as nearly all do.
+  // Returns a task that serves a unary call without a coroutine, if the request message has arrived together with the
+  // headers, as it nearly always does. Otherwise it returns null.
   [[nodiscard]] std::unique_ptr<net::Http2Task> make_task(net::Http2Stream& stream) override;
-  // Pages, JSON, and gRPC's own services, such as its health check.
+  // Returns true if the request must be served even while the server keeps new client connections waiting. This applies
+  // to HTTP pages, the JSON API, and gRPC's own services, such as its health check.
   [[nodiscard]] bool ends_hold(const net::Http2Stream& stream) const override;
-  // What `etcdctl endpoint status`, `alarm list` and `snapshot save` call.
+  // Returns true for an operator's request about this member itself: the methods that `etcdctl endpoint status`, `alarm
+  // list` and `snapshot save` call.
   [[nodiscard]] bool is_question(const net::Http2Stream& stream) const override;
 
  private:
   class UnaryTask;
 
   net::Awaitable<void> serve_unary(net::Http2Stream* stream, const api::Method* method);
-  // Streams, and every request that is refused by its head.
+  // Serves the streaming calls, and rejects every request whose headers already show that it cannot be served.
   net::Awaitable<void> serve_other(net::Http2Stream* stream);
   net::Awaitable<api::Status> serve_stream(GrpcCall* call, const api::Method* method, service::CallContext* context);
-  // For a call that does not reach the services.
+  // Counts a call that is rejected before it reaches the services, and returns `refusal`.
   api::Status refuse(const api::Method& method, api::Status refusal);
 
   service::Boundary& services_;

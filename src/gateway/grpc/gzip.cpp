@@ -7,8 +7,9 @@
 namespace whitewater::gateway {
 
 GzipReader::GzipReader(std::string_view compressed) : stream_(std::make_unique<z_stream>()) {
-  constexpr int gzip_only = 16;  // zlib takes the format together with the size of the window
-  // zlib takes its input as mutable bytes, and does not change them.
+  // Adding 16 to zlib's window size parameter makes it accept only the gzip format.
+  constexpr int gzip_only = 16;
+  // The const_cast is safe: zlib declares its input as mutable but does not modify it.
   stream_->next_in = const_cast<Bytef*>(reinterpret_cast<const Bytef*>(compressed.data()));
   stream_->avail_in = static_cast<uInt>(compressed.size());
   WW_ASSERT(inflateInit2(stream_.get(), gzip_only + MAX_WBITS) == Z_OK);

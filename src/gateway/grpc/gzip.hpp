@@ -1,5 +1,5 @@
-// GzipReader: inflates one message of gRPC's coding "gzip" step by step, so that its caller can bound the size and let
-// others run in between. Owned by the call that reads the message.
+// GzipReader decompresses one gzip-compressed gRPC message in steps, so that the caller can limit its size and yield to
+// other work in between. The call that reads the message owns the reader.
 #pragma once
 
 #include <cstddef>
@@ -14,17 +14,18 @@ namespace whitewater::gateway {
 
 class GzipReader {
  public:
-  // What zlib holds for its window and its tables.
+  // The memory that zlib allocates for its window and its tables.
   static constexpr std::size_t state_bytes = 40UL << 10;
   enum class Step : std::uint8_t { more, end, malformed };
 
-  // `compressed` outlives it, and has less than 4 GiB.
+  // `compressed` must outlive the reader, and must be smaller than 4 GiB.
   explicit GzipReader(std::string_view compressed);
   ~GzipReader();
   GzipReader(const GzipReader&) = delete;
   GzipReader& operator=(const GzipReader&) = delete;
 
-  // Appends to `out` until that has `size_bytes`, which is more than it has, or until the message ends.
+  // Appends decompressed bytes to `out` until `out` is `size_bytes` long or the message ends. `size_bytes` must be
+  // greater than the current size of `out`.
   [[nodiscard]] Step inflate_into(std::string& out, std::size_t size_bytes);
 
  private:

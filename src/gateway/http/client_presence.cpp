@@ -9,10 +9,12 @@
 namespace whitewater::gateway {
 namespace {
 
-// The first look comes late, so that a short call also answers a client that has closed its own half.
+// The delay before the first check whether the client has disconnected. It lets a short request still deliver its
+// response to a client that has half-closed the connection.
 constexpr base::Duration first_look_delay = base::milliseconds(250);
 
-// Most calls end long before the first look, so they pay only for arming a Deadline.
+// Presence waits until a request is ready or its client has disconnected, which it checks periodically. Most requests
+// finish long before the first check, so they pay only for arming a Deadline.
 struct Presence final : service::PendingCall::Listener {
   Presence(net::Executor executor, net::Watchdog& watchdog, int socket)
       : news(std::move(executor)), look(watchdog, [this, socket] {
@@ -46,7 +48,9 @@ net::Awaitable<service::OutcomeOrRefusal> await_while_connected(std::unique_ptr<
                                                                 int connection, net::Watchdog* watchdog,
                                                                 bool only_reads) {
   Presence presence(co_await net::asio::this_coro::executor, *watchdog, connection);
-  const std::unique_ptr<service::PendingCall> pending = std::move(call);  // a parameter would outlive its listener
+  // Move the call into a local variable so that it is destroyed before `presence`, its listener. A parameter would be
+  // destroyed after it.
+  const std::unique_ptr<service::PendingCall> pending = std::move(call);
   pending->begin(presence);
   if (!presence.is_ready) co_await presence.news.next();
   if (!presence.is_ready) net::throw_cancelled();

@@ -1,5 +1,5 @@
-// HTTP/1.1 does not tell when a client has given up, except that the client ends its connection. A call must end then too: a write
-// that still waits for a leader would take effect long after its client has gone on.
+// An HTTP/1.1 client can cancel a request only by closing its connection, and the server must then cancel the request
+// too. Otherwise a write that is still waiting for a leader could take effect long after its client has given up.
 #pragma once
 
 #include <memory>
@@ -9,8 +9,9 @@
 
 namespace whitewater::gateway {
 
-// As service::await_outcome, but throws operation_aborted once the client of this socket has ended its connection. Without a socket
-// (-1) it never does: HTTP/2 cancels its calls itself. A call that `only_reads` may run to its end.
+// Waits for the outcome of `call` like service::await_outcome, but throws operation_aborted once the client has closed
+// the socket `connection`. For HTTP/2, which cancels requests itself, `connection` is -1 and is not checked. If
+// `only_reads` is true, the request may run to completion even after the client has disconnected.
 net::Awaitable<service::OutcomeOrRefusal> await_while_connected(std::unique_ptr<service::PendingCall> call,
                                                                 int connection, net::Watchdog* watchdog,
                                                                 bool only_reads);

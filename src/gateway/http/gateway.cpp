@@ -13,7 +13,8 @@
 namespace whitewater::gateway {
 namespace {
 
-// A client that sends this field gets the stages of its request back as Server-Timing.
+// If a write request has this header field, the response contains a Server-Timing field with the duration of each
+// processing stage.
 constexpr std::string_view timing_field = "whitewater-timing";
 
 double milliseconds_of(base::Duration duration) { return static_cast<double>(duration.count()) * 1e-6; }
@@ -66,7 +67,8 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
     if (auto* table = std::get_if<status::MemberTablePage>(page))
       table->has_stats = request.headers.contains(status::stats_field);
     if (auto* top = std::get_if<status::TopPage>(page)) top->may_name_keys = serves_keys(request);
-    const bool is_probe = std::holds_alternative<status::Probe>(*page);  // its 503 is an answer
+    // A 503 from a health probe is a regular response, and is not counted as a refusal.
+    const bool is_probe = std::holds_alternative<status::Probe>(*page);
     response = to_response(co_await services_.page(
         {std::move(*page), std::string(request.path()), std::move(request.body), request.is_local}, &context));
     if (response.status >= 400 && !is_probe) ++net::count_of(net::RefusalKind::request_page);
@@ -76,7 +78,8 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
     services_.note_refusal(*method, decoded.error().code);
     response = to_response(api::to_answer(decoded.error()));
   } else {
-    // Its connection counts the body until the answer, which stands for the request now.
+    // Free the raw body now that it is decoded. The connection keeps charging the body's size until the response is
+    // sent, which accounts for the decoded request.
     context.request_bytes = std::exchange(request.body, {}).size();
     const bool only_reads = std::holds_alternative<kv::RangeRequest>(*decoded);
     auto outcome = co_await await_while_connected(services_.open(*method, *decoded, context), request.connection,

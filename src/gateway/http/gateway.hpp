@@ -1,6 +1,6 @@
-// HttpGateway: what the client port answers over HTTP: the API in JSON, and the operator's pages. It turns bytes into
-// requests and responses into bytes, and knows no method by name. Owned by the Frontend; runs on the thread of the
-// clients' connections.
+// HttpGateway serves the HTTP requests on the client port: the JSON API and the pages for operators. It decodes
+// requests and encodes responses generically, without code for individual methods. The Frontend owns it, and it runs on
+// the thread of the client connections.
 #pragma once
 
 #include <string>
@@ -12,9 +12,10 @@
 namespace whitewater::gateway {
 
 struct HttpGatewayOptions {
-  std::string version;  // Whitewater's
+  std::string version;  // The version of Whitewater.
   std::size_t message_bytes_max = api::message_bytes_max;
-  bool serves_api = true;  // false: the pages alone, and the API only over gRPC
+  // If false, the gateway serves only the pages for operators, and the API is available only over gRPC.
+  bool serves_api = true;
 };
 
 class HttpGateway final : public net::HttpHandler {

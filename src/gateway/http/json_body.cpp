@@ -24,10 +24,12 @@ class LargeBody final : public net::HttpBody {
   }
 
  private:
-  // `outcome` is freed when it is counted no more.
+  // Writes the response's content. It takes `outcome` by value, so that the response is freed as soon as it is no
+  // longer charged to the memory budget.
   net::Awaitable<void> write_content(net::HttpBodyWriter* writer, service::Outcome outcome) {
     if (!outcome.chunks) {
-      // The response exists already, and may be of a write that has taken effect: it counts whether it fits or not.
+      // Charge the response to the memory budget even if it does not fit. It already exists, and may belong to a write
+      // that has taken effect.
       net::MemoryShare::Part memory(writer->answers());
       memory.hold(api::memory_bytes(outcome.response));
       co_return co_await write_in_parts(writer, &encoder_, &outcome, unary_part_bytes_max);
@@ -36,11 +38,12 @@ class LargeBody final : public net::HttpBody {
       co_await writer->write(std::exchange(encoder_.text(), {}));
   }
 
-  // False at the end.
+  // Reads the next chunk of the response and encodes it as JSON. Returns false if there are no more chunks.
   net::Awaitable<bool> encode_chunk(net::HttpBodyWriter* writer, service::Chunks* chunks) {
     const auto chunk = co_await service::read_chunk(chunks);
     if (!chunk) {
-      // Once the body has begun, its client knows that it is not complete because it has no end.
+      // An error response is possible only if the headers have not been sent yet. Otherwise the body is left
+      // unterminated, which shows the client that it is incomplete.
       if (net::HttpResponse* head = writer->unsent_head()) {
         head->status = static_cast<unsigned>(api::http_status(chunk.error().code));
         writer->end(api::encode_error(chunk.error()));

@@ -12,13 +12,16 @@ namespace {
 
 constexpr std::string_view white_space = " \t\r\n";
 constexpr std::size_t messages_per_turn = 256;
-constexpr std::size_t usual_head_bytes = 192;  // of a line: its header, and a watch's id
-// Of a line at once. The longest event that the cache takes fits.
+// The typical size of the fixed part of a response line, which consists of the response header and a watch id.
+constexpr std::size_t usual_head_bytes = 192;
+// The maximum number of bytes of a response line that are encoded at once. The longest event that the JSON event cache
+// accepts fits into this size.
 constexpr std::size_t line_part_bytes_max = 2 * api::JsonEventCache::event_bytes_max;
 constexpr std::string_view line_begin = R"({"result":)";
 constexpr std::string_view line_close = "}\n";
 
-// Encodes a message piece by piece, and keeps only the size.
+// Returns the size of `reply` in JSON. It encodes the reply piece by piece and discards the text, so it needs little
+// memory.
 std::size_t measure_json(const api::MessageType& type, const service::Reply<api::Response>& reply) {
   api::JsonEncoder encoder(type);
   api::Outline outline = api::outline_of(reply.header, reply.response);
@@ -34,7 +37,8 @@ std::size_t measure_json(const api::MessageType& type, const service::Reply<api:
   return size_bytes + encoder.text().size();
 }
 
-// Where the object at the beginning of `text` ends. Its reader checks what is between the braces.
+// Returns the length of the JSON object at the start of `text`. It only matches the braces; the JSON parser validates
+// the content later.
 std::size_t object_size_bytes(std::string_view text) {
   std::size_t depth = 0;
   bool is_in_string = false;
@@ -75,8 +79,8 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
 
  private:
   net::Awaitable<std::optional<api::Request>> read() override {
-    // A million empty messages fit into a body, and a leader that reads for a second without a break loses its
-    // leadership.
+    // Yield to the event loop periodically. A request body can hold a million empty messages, and a leader that parses
+    // for a second without yielding loses its leadership.
     if (++read_count_ % messages_per_turn == 0) co_await boost::asio::post(net::use_awaitable);
     const std::string_view message = take_json_message(&rest_);
     if (message.empty()) {
@@ -85,13 +89,14 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
       writer_->on_request_released();
       co_return std::nullopt;
     }
-    // The limit on the body bounds its messages.
+    // No size limit is needed for a single message, because the limit on the request body already bounds it.
     auto request = api::decode_json_request(method_, message, std::numeric_limits<std::size_t>::max());
     if (!request) refuse(request.error());
     co_return std::move(*request);
   }
 
-  // Some clients take each chunk for a message, so a line is one chunk however many parts it is written in.
+  // Writes a response message as one line of JSON. Some clients treat each HTTP chunk as a message, so a line is always
+  // a single chunk, even if it is written in several parts.
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
     if (const auto refused = service::read_pairs(reply.response)) {
       end_with(*refused);
@@ -121,7 +126,8 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
     co_await writer_->write(std::move(last_part));
   }
 
-  // The line holds all fields before the events. A comma and the list's name follow, and at the end a brace.
+  // Begins the HTTP chunk of a watch response, which requires the line's total size. `line_` already holds all fields
+  // before the events. Still to come are a comma, the name of the event list, the events, and a closing brace.
   void begin_watch_chunk(std::size_t events_bytes) {
     const std::size_t list_bytes = events_bytes == 0 ? 0 : 1 + events_.field().json_prefix.size() + events_bytes;
     writer_->begin_chunk(line_->text().size() + list_bytes + 1 + line_close.size());
@@ -134,7 +140,8 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
     line_->add(piece);
   }
 
-  // Events are the last field of their response.
+  // Appends a watch response's events to the current line. They can be appended separately because they are the last
+  // field of the response.
   net::Awaitable<void> write_events(const api::WatchResponse* changes) {
     for (std::size_t i = 0; i < changes->events.size(); ++i) {
       const std::size_t limit_bytes = part_bytes(writer_->answers(), line_part_bytes_max);
@@ -146,7 +153,7 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
         line_->add_text(events_.field(), events_.text_of(event, previous));
         continue;
       }
-      // A long event is encoded as its client takes it.
+      // Encode a long event in parts, at the pace at which the client reads it.
       api::WatchResponse one{.events = {event}, .is_continuation = true};
       if (previous != nullptr) one.previous = {changes->previous[i]};
       const service::Reply<api::Response> part{{}, std::move(one)};
@@ -163,7 +170,7 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
   void abort() override { writer_->abort(); }
 
   void end_with(const api::Status& refusal) {
-    // No line can begin within another one.
+    // If a response line is partly written, no error line can follow it, so abort the response instead.
     if (line_) return writer_->abort();
     if (net::HttpResponse* head = writer_->unsent_head()) {
       head->status = static_cast<unsigned>(api::http_status(refusal.code));
@@ -176,10 +183,11 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
   const api::Method& method_;
   service::CallContext context_;
   std::string messages_;
-  std::string_view rest_;  // of them
+  std::string_view rest_;  // The part of `messages_` that has not been read yet.
   std::size_t read_count_ = 0;
   net::HttpBodyWriter* writer_ = nullptr;
-  std::optional<api::JsonEncoder> line_;  // while it is written
+  // The encoder of the response line that is being written. It is empty between lines.
+  std::optional<api::JsonEncoder> line_;
 };
 
 }  // namespace

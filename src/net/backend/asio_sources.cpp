@@ -1,4 +1,4 @@
-// Asio's own sources for this backend.
+// This file compiles Asio's own sources for one backend, either io_uring or epoll.
 #include <liburing.h>
 
 #include <algorithm>
@@ -13,12 +13,13 @@ thread_local unsigned ring_entries_max = std::numeric_limits<unsigned>::max();
 
 }  // namespace
 
-// Asio's ring, with one difference: completions do not interrupt the thread. It looks for them by itself before it sleeps,
-// and with 64 busy clients the interruptions took a tenth of its time.
+// Replaces io_uring_queue_init() for Asio, to create a ring whose completions do not interrupt the thread. The thread
+// checks for completions anyway before it sleeps. With 64 busy clients, the interrupts would take a tenth of its time.
 inline int whitewater_ring_init(unsigned entries, io_uring* ring, unsigned flags) {
   entries = std::min(entries, ring_entries_max);
   const int error = io_uring_queue_init(entries, ring, flags | IORING_SETUP_COOP_TASKRUN | IORING_SETUP_TASKRUN_FLAG);
-  return error == -EINVAL ? io_uring_queue_init(entries, ring, flags) : error;  // Linux before 5.19
+  // Linux before 5.19 rejects the extra flags with EINVAL, so retry without them.
+  return error == -EINVAL ? io_uring_queue_init(entries, ring, flags) : error;
 }
 #define io_uring_queue_init whitewater_ring_init
 
@@ -34,7 +35,8 @@ std::string_view whitewater::net::reactor_name() {
 #endif
 }
 
-// Asio sets up its ring with the first object that needs it.
+// Creates a reactor whose io_uring has at most 1024 entries. Asio sets up the ring only for the first object that needs
+// it, so a timer is created while the limit is in effect.
 std::unique_ptr<whitewater::net::IoContext> whitewater::net::make_small_reactor() {
   struct SmallRings {
     SmallRings() { ring_entries_max = 1024; }

@@ -32,7 +32,8 @@ Signals::Signals(const Executor& executor, std::initializer_list<int> numbers)
 }
 Signals::~Signals() = default;
 
-// Asio restores the default action when a set is destroyed, so this one never is. The pointer keeps it from counting as a leak.
+// Asio restores a signal's default action when its signal set is destroyed, so this function deliberately never frees
+// the set. The static pointer keeps leak checkers from reporting it.
 void Signals::ignore_until_exit() {
   [[maybe_unused]] static const Backend* volatile kept = nullptr;
   kept = backend_.release();

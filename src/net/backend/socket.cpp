@@ -12,7 +12,8 @@ using AsioSocket = asio::basic_stream_socket<Tcp, Executor>;
 template <class Object>
 error_code assign(Object& object, base::UniqueFd& descriptor) {
   error_code error;
-  // The family matters only to a socket that is yet to be opened or bound.
+  // Passing IPv6 is correct for any descriptor, because Asio uses the address family only for a socket that it still
+  // has to open or bind.
   object.assign(Tcp::v6(), descriptor.get(), error);
   if (!error) (void)descriptor.release();
   return error;

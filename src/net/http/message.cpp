@@ -12,7 +12,8 @@
 namespace whitewater::net {
 namespace {
 
-constexpr std::size_t fields_reserved = 8;  // curl sends four to six
+// The number of header fields for which space is reserved up front. curl sends four to six.
+constexpr std::size_t fields_reserved = 8;
 constexpr std::size_t text_bytes_reserved = 256;
 
 bool is_token(std::string_view name) {
@@ -31,7 +32,8 @@ void append_field(std::string& out, std::string_view name, std::string_view valu
   out.append(name).append(": ").append(value).append("\r\n");
 }
 
-// The codings of a body in the order in which they were applied. Several fields of one name are one list.
+// A summary of a request's transfer codings, in the order in which they were applied to the body. Multiple
+// Transfer-Encoding fields are treated as one list.
 struct TransferCodings {
   std::size_t count = 0;
   std::size_t chunked_count = 0;

@@ -1,6 +1,8 @@
-// FrameBuffer: the 16 KiB in which nghttp2 packs the frames of one session. That is the largest part of an idle connection,
-// and most connections send only short frames. So its pages go back to the system, and are resident only as far as frames
-// have used them since. If nghttp2 has no such buffer, nothing happens. Owned by an Http2Connection; its thread.
+// FrameBuffer tracks the 16 KiB buffer in which nghttp2 serializes a session's outgoing frames, so that its pages can
+// be returned to the operating system. The buffer is the largest part of an idle connection's memory, and most
+// connections send only short frames. After a release, only the pages that later frames touch are resident again. If
+// nghttp2 allocates no such buffer, the class does nothing. An Http2Connection owns it and uses it on the connection's
+// thread.
 #pragma once
 
 #include <nghttp2/nghttp2.h>
@@ -12,13 +14,14 @@ namespace whitewater::net {
 
 class FrameBuffer {
  public:
-  // For the session, which must not outlive this object.
+  // Returns the allocator to pass to the nghttp2 session. The session must not outlive this object.
   [[nodiscard]] nghttp2_mem allocator();
-  // What nghttp2_session_mem_send() has returned.
+  // Records how much of the buffer a frame has used. Call it with each result of nghttp2_session_mem_send().
   void on_frame(const std::uint8_t* frame, std::size_t size);
-  // Only after nghttp2_session_mem_send() has returned nothing: then the buffer holds no frame.
+  // Returns the buffer's pages to the operating system. Call it only after nghttp2_session_mem_send() has returned no
+  // data, because only then does the buffer hold no frame.
   void release();
-  // Beyond its first page.
+  // Returns how many bytes of the buffer are resident in memory, not counting its first page.
   [[nodiscard]] std::size_t resident_bytes() const;
 
  private:
@@ -27,8 +30,10 @@ class FrameBuffer {
 
   std::uint8_t* block_ = nullptr;
   std::size_t block_bytes_ = 0;
-  bool is_confirmed_ = false;   // a frame came from the block
-  std::size_t used_bytes_ = 0;  // since the last release
+  // True once nghttp2 has returned a frame from `block_`, which proves that the block is its frame buffer.
+  bool is_confirmed_ = false;
+  // The length of the part of `block_` that frames have used since the last release().
+  std::size_t used_bytes_ = 0;
 };
 
 }  // namespace whitewater::net

@@ -53,7 +53,8 @@ class GrpcChannel::Session {
 
   std::string authority_;
   std::unique_ptr<nghttp2_session, void (*)(nghttp2_session*)> http2_{nullptr, nghttp2_session_del};
-  std::map<std::int32_t, Call*> calls_;  // that have not ended
+  // The calls in progress, by HTTP/2 stream id.
+  std::map<std::int32_t, Call*> calls_;
   Event has_output_;
   bool is_closed_ = false;
 };
@@ -125,7 +126,8 @@ int GrpcChannel::Session::on_stream_end(nghttp2_session*, std::int32_t id, std::
   return 0;
 }
 
-// The server has ended a call whose client has not.
+// Resets a stream that the server has finished while the client's sending side is still open, so that the stream
+// closes.
 int GrpcChannel::Session::on_frame(nghttp2_session* http2, const nghttp2_frame* frame, void* session) {
   const bool is_of_call = frame->hd.type == NGHTTP2_HEADERS || frame->hd.type == NGHTTP2_DATA;
   const Call* call = call_of(session, frame->hd.stream_id);
@@ -294,7 +296,8 @@ void GrpcChannel::Call::on_data(std::string_view bytes) {
   has_message() ? news_.notify() : open_window();
 }
 
-// Only while the reader has nothing to take. So no more than a message and a window wait here.
+// Credits the received bytes back to the server's flow-control window. It is called only while no complete message is
+// waiting to be read, so a call buffers at most one message plus one window.
 void GrpcChannel::Call::open_window() {
   if (announced_bytes() > grpc_answer_bytes_max && !end_) {
     channel_->session_->cancel(*this);

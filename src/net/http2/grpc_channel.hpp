@@ -1,6 +1,7 @@
-// GrpcChannel: the client's end of one gRPC connection, plain or with TLS. Each call sends all its messages at once, and then
-// reads the server's one by one, or in parts. A call that is not read holds its server up, and no other call. Reactor thread. It knows no
-// method, and never connects again or repeats a call.
+// GrpcChannel is the client side of one gRPC connection, with or without TLS. Each call sends all its request messages
+// at once, and then reads the responses one by one or in parts. A call that is not read applies backpressure to the
+// server for that call only. The class is independent of any particular method, and never reconnects or retries a call.
+// Use it on the reactor's thread.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +20,13 @@
 
 namespace whitewater::net {
 
-// A larger message ends its call.
+// The maximum size of a response message. A larger message makes its call fail.
 inline constexpr std::size_t grpc_answer_bytes_max = 64UL << 20;
 
 struct GrpcEnd {
-  std::optional<unsigned> code;  // as the server has said; nothing: it has not, and `message` says why
+  // The gRPC status code from the server. It is empty if the server sent none, and `message` then explains what went
+  // wrong.
+  std::optional<unsigned> code;
   std::string message;
   bool may_have_arrived = true;
 };
@@ -33,22 +36,23 @@ class GrpcChannel {
   struct Server {
     Endpoint endpoint;
     std::string host;
-    SharedContext tls{};  // null: plain text
+    SharedContext tls{};  // The TLS context, or null for a plain-text connection.
   };
   struct Problem {
     std::string sentence;
-    bool is_refused = false;  // nothing listens there
+    bool is_refused = false;  // True if the connection was refused because nothing listens at the endpoint.
   };
   using Connected = boost::system::result<std::shared_ptr<GrpcChannel>, Problem>;
   class Call;
 
-  // The connection is served by a task of `tasks` until the channel and its calls are gone.
+  // Connects to `server`. On success it spawns a task in `tasks` that serves the connection until the channel and all
+  // its calls are destroyed.
   static Awaitable<Connected> connect(TaskGroup* tasks, Server server, base::Duration limit);
   ~GrpcChannel();
   GrpcChannel(const GrpcChannel&) = delete;
   GrpcChannel& operator=(const GrpcChannel&) = delete;
 
-  // It takes new calls.
+  // Returns true if the channel still accepts new calls.
   [[nodiscard]] bool is_open() const;
 
  private:
@@ -58,11 +62,12 @@ class GrpcChannel {
   std::shared_ptr<Session> session_;
 };
 
-// Destroying it cancels the call.
+// A Call is one gRPC call on a channel. Destroying the object cancels the call.
 class GrpcChannel::Call {
  public:
   using Metadata = std::vector<std::pair<std::string_view, std::string_view>>;
-  // A proxy ends a stream whose client has closed its side. So the two streams stay open until close_send().
+  // The kind of call. With `stream` and `stream_in_parts`, the client keeps its sending side open until close_send(),
+  // because a proxy may terminate a stream as soon as the client half-closes it.
   enum class Form : std::uint8_t { single, stream, stream_in_parts };
   struct Part {
     std::string bytes;
@@ -75,17 +80,19 @@ class GrpcChannel::Call {
   Call(const Call&) = delete;
   Call& operator=(const Call&) = delete;
 
-  // The server's next message. Nothing after the last one, or at the deadline: end() tells which.
+  // Returns the server's next message. Returns nullopt if the call has finished or the deadline has passed; end() has a
+  // value only in the first case.
   Awaitable<std::optional<std::string>> next(base::Instant deadline);
-  // In its place for Form::stream_in_parts. Such a message may have any size.
+  // Returns the next part of a message. Use it instead of next() with Form::stream_in_parts, where messages have no
+  // size limit.
   Awaitable<std::optional<Part>> next_part(base::Instant deadline);
-  // After the server has answered the last message.
+  // Half-closes the call. Call it only after the server has responded to the last request message.
   void close_send();
   [[nodiscard]] const std::optional<GrpcEnd>& end() const { return end_; }
 
  private:
   friend class Session;
-  // Of the next message, once its prefix is there.
+  // Returns the size of the next message, or nullopt if its length prefix has not arrived yet.
   [[nodiscard]] std::optional<std::size_t> announced_bytes() const;
   [[nodiscard]] bool has_message() const;
   void on_data(std::string_view bytes);
@@ -102,8 +109,10 @@ class GrpcChannel::Call {
   bool has_left_ = false;
   std::string received_;
   std::size_t taken_bytes_ = 0;
-  std::size_t rest_bytes_ = 0;         // of the message that is read in parts
-  std::size_t unconfirmed_bytes_ = 0;  // that the server's window has not got back
+  // The number of bytes that remain of the message that is being read in parts.
+  std::size_t rest_bytes_ = 0;
+  // The number of received bytes that have not yet been credited back to the server's flow-control window.
+  std::size_t unconfirmed_bytes_ = 0;
   GrpcEnd trailers_;
   std::optional<GrpcEnd> end_;
   Event news_;

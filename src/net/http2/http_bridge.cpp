@@ -37,10 +37,10 @@ void refuse_for_memory(Http2Stream& stream) {
 
 class PartsWriter final : public HttpBodyWriter {
  public:
-  // All outlive it.
+  // All three arguments must outlive this object.
   PartsWriter(Http2Stream& stream, HttpResponse& head, MemoryShare::Part& request)
       : stream_(stream), head_(head), request_(request) {}
-  // A body without an end of its own ends in order when the server stops.
+  // If the server is stopping, the destructor ends an unbounded streaming response cleanly.
   ~PartsWriter() override {
     if (stream_.is_server_stopping() && head_.is_endless) finish();
   }
@@ -52,7 +52,8 @@ class PartsWriter final : public HttpBodyWriter {
     send(std::move(part));
     co_await stream_.wait_for_room(0);
   }
-  void begin_chunk(std::size_t /*size_bytes*/) override {}  // HTTP/2 has none
+  // Does nothing, because HTTP/2 has no chunked transfer encoding.
+  void begin_chunk(std::size_t /*size_bytes*/) override {}
   void end(std::string last_part) override {
     if (stream_.has_ended()) return;
     send(std::move(last_part));
@@ -92,14 +93,16 @@ Awaitable<bool> HttpBridge::read_body(Http2Stream* stream, HttpRequest* request,
   stalled.arm(options_.body_timeout, &bodies_);
   std::size_t size_bytes = 0;
   bool has_room = true;
-  // A refused body is read on for a while: some clients drop an answer that comes while they still send.
+  // Keep reading and discarding a rejected body up to a limit, because some clients drop a response that arrives while
+  // they are still sending.
   do {
     const std::string_view part = stream->unread();
     size_bytes += part.size();
     request->is_body_too_large = size_bytes > options_.body_bytes_max;
     const std::size_t capacity = request->body.capacity();
     if (has_room && !request->is_body_too_large && size_bytes > capacity) {
-      has_room = memory->try_hold(std::max(size_bytes, 2 * capacity));  // a string doubles when it grows
+      // Reserve at least twice the capacity, because std::string doubles its capacity when it grows.
+      has_room = memory->try_hold(std::max(size_bytes, 2 * capacity));
     }
     if (has_room && !request->is_body_too_large) {
       request->body.append(part);

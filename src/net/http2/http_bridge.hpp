@@ -1,5 +1,5 @@
-// HttpBridge: serves ordinary HTTP requests that come over HTTP/2 with the handler of HTTP/1.1, under the same limits.
-// Owned by the server; the connection's thread.
+// HttpBridge serves ordinary (non-gRPC) requests that arrive over HTTP/2, using the same handler and the same limits as
+// HTTP/1.1. The server owns it, and it runs on the connection's thread.
 #pragma once
 
 #include "net/http/server.hpp"
@@ -9,14 +9,14 @@ namespace whitewater::net {
 
 class HttpBridge final : public Http2Handler {
  public:
-  // All outlive it. `bodies` counts the memory of requests.
+  // `handler`, `watchdog` and `bodies` must outlive this object. `bodies` is the memory budget for request bodies.
   HttpBridge(HttpHandler& handler, Watchdog& watchdog, MemoryShare& bodies, HttpServerOptions options)
       : handler_(handler), watchdog_(watchdog), bodies_(bodies), options_(options) {}
 
   Awaitable<void> serve(Http2Stream* stream) override;
 
  private:
-  // False: there is no memory for the body.
+  // Reads the request body into `request`. Returns false if the memory budget has no room for it.
   Awaitable<bool> read_body(Http2Stream* stream, HttpRequest* request, MemoryShare::Part* memory);
 
   HttpHandler& handler_;

@@ -4,7 +4,8 @@ namespace whitewater::net {
 namespace {
 
 constexpr base::Duration reconnect_time = base::seconds(1);
-// After 20 s a channel gives the connection up, and waits longer each time before it tries again.
+// The longest time for which a reconnecting client is kept waiting. It is below the 20 s after which a gRPC channel
+// abandons the connection and starts to back off before each new attempt.
 constexpr base::Duration wait_max = base::seconds(15);
 
 }  // namespace

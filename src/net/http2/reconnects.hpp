@@ -1,8 +1,10 @@
-// Reconnects: the clients that were sent away and have other endpoints. A gRPC channel connects again at once, and gives the new
-// connection no call until it has heard the server's SETTINGS. So that connection is kept waiting.
+// Reconnects tracks the clients that this member has disconnected so that they use their other endpoints. A gRPC
+// channel reconnects immediately, but sends no call on the new connection until it has received the server's SETTINGS
+// frame. The server therefore keeps that new connection waiting.
 //
-// It is known only by its address and its moment. If more connections come from that address than were ended, one of them is
-// another client's, and none is kept waiting. Shared by the Http2Servers of all threads.
+// A reconnect can be recognized only by its source address and its timing. If more connections arrive from an address
+// than were closed, one of them belongs to another client, and then none of them is kept waiting. The Http2Servers of
+// all threads share one Reconnects object.
 #pragma once
 
 #include <map>
@@ -18,13 +20,15 @@ class Reconnects {
  public:
   struct Wait;
 
-  // A connection from this address has just been told to connect anew.
+  // Records that a client at `address` has just been told to reconnect, so that its next connection is kept waiting.
   void expect(const std::string& address, base::Instant now);
-  // For each new connection. Null: it is served at once.
+  // Call this for each new connection. Returns a Wait if the connection is an expected reconnect that must be kept
+  // waiting, or null if it should be served immediately.
   [[nodiscard]] std::shared_ptr<const Wait> on_connection(const std::string& address, base::Instant now);
-  // Whether a connection that has come `since` still waits.
+  // Returns true if a connection that arrived at the time `since` must still be kept waiting.
   [[nodiscard]] bool lasts(const Wait& wait, base::Instant since, base::Instant now) const;
-  // This member is well again, or the clients may have lost their other endpoints.
+  // Stops delaying all connections. Call it when this member is healthy again, or when the clients may have lost their
+  // other endpoints.
   void end_all(base::Instant now);
 
  private:

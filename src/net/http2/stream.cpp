@@ -20,7 +20,8 @@ const std::shared_ptr<const Origin>& Http2Stream::origin() const { return connec
 void Http2Stream::consume(std::size_t size_bytes) {
   WW_ASSERT(size_bytes <= unread().size());
   body_begin_ += size_bytes;
-  // A client that keeps sending may never let the buffer run empty.
+  // Compact the buffer once at least half of it is consumed. Waiting until it is empty would not work for a client that
+  // keeps sending.
   if (body_begin_ >= unread().size()) {
     std::string(unread()).swap(body_);
     body_begin_ = 0;
@@ -102,7 +103,8 @@ Awaitable<void> Http2Stream::write_from(ByteSource* source) {
   while (source_ != nullptr) co_await has_room_.wait();
 }
 
-// A stream whose own window is open only waits for its turn, as long as the client takes the answers of other streams.
+// Returns how long this stream's pending output has made no progress. If the stream's flow-control window is open,
+// progress on any stream of the connection counts, because this stream is then only waiting for its turn.
 base::Duration Http2Stream::stalled_for() const {
   if (!has_output()) return base::Duration(0);
   const bool has_window = nghttp2_session_get_stream_remote_window_size(connection_.session_.get(), id_) > 0;
@@ -111,13 +113,15 @@ base::Duration Http2Stream::stalled_for() const {
 
 MemoryShare& Http2Stream::answers() { return connection_.server_.answers_; }
 
-// gRPC's clients report this error as Internal, after which etcd's resume their watches.
+// Resets the stream with INTERNAL_ERROR. gRPC clients report that as the status Internal, after which etcd clients
+// resume their watches.
 void Http2Stream::abort() {
   connection_.reset(*this, NGHTTP2_INTERNAL_ERROR);
   cancel_handler();
 }
 
-// The GOAWAY is first, so that the client does not repeat the call on this connection.
+// Refuses the request so that the client retries it on another connection. GOAWAY is sent before the stream reset,
+// because the client would otherwise retry on this connection.
 void Http2Stream::send_elsewhere() {
   WW_ASSERT(!has_responded_);
   connection_.begin_drain();
@@ -145,7 +149,7 @@ void Http2Stream::free_output() {
   source_ = nullptr;
 }
 
-// Called before the output is added.
+// Starts the stall timer and wakes the connection's writer. It must be called before new output is added to the stream.
 void Http2Stream::on_output() {
   if (!has_output()) progress_at_ = now();
   connection_.look_for_stalls_soon();
@@ -172,12 +176,13 @@ void Http2Stream::end(std::span<const Http2Field> trailers) {
 }
 
 void Http2Stream::cancel_handler() {
-  // Like a coroutine a task ends in a later turn, so that the caller may go on with this stream.
+  // Destroy a task in a later event loop iteration, as happens with a cancelled coroutine, so that the caller can keep
+  // using this stream.
   if (task_) return continue_task({});
   if (handler_ != nullptr) handler_->emit(asio::cancellation_type::terminal);
 }
 
-// Both do nothing for a task that was cancelled.
+// end_task() and continue_task() do nothing if the stream's task was already cancelled.
 void Http2Stream::end_task() {
   if (!task_) return;
   task_.reset();
@@ -185,7 +190,7 @@ void Http2Stream::end_task() {
 }
 
 void Http2Stream::continue_task(Awaitable<void> rest) {
-  // The tasks of a connection that is closing end with it.
+  // If the connection is closing, spawn nothing: the task is destroyed together with the connection.
   if (!task_ || connection_.tasks_.is_cancelled()) return;
   handler_ = connection_.tasks_.spawn(connection_.serve_rest(this, std::move(task_), std::move(rest)));
 }
@@ -194,7 +199,7 @@ void Http2Stream::cancel_handler_soon() { connection_.tasks_.spawn(connection_.c
 
 void Http2Stream::set_urgency(Http2Urgency urgency) {
   if (is_closed_) return;
-  // Streams of one urgency take turns.
+  // Mark the stream as incremental, so that streams with the same urgency are served round-robin.
   const nghttp2_extpri priority{.urgency = static_cast<std::uint32_t>(urgency), .inc = 1};
   nghttp2_session_change_extpri_stream_priority(connection_.session_.get(), id_, &priority, 1);
 }

@@ -11,7 +11,8 @@ namespace whitewater::net {
 namespace {
 
 constexpr std::size_t header_crc_offset = 16;
-// With less free room than this a read is not worth a system call: the unread bytes move to the front first.
+// The smallest read that is worth a system call. If the receive buffer has less free space than this, its unread bytes
+// are first moved to the front.
 constexpr std::size_t read_bytes_min = 4UL << 10;
 
 bool is_known(std::uint8_t type) {
@@ -118,7 +119,7 @@ base::Result<std::optional<Frame>> FrameDecoder::next() {
 base::Result<std::optional<Frame>> FrameDecoder::next_small() {
   const std::string_view unread(buffer_.get() + begin_, end_ - begin_);
   if (unread.size() < frame_header_bytes) {
-    // Garbage is refused from its first bytes on, without waiting for a whole header.
+    // Check the magic number now, so that garbage is rejected without waiting for a complete header.
     const auto shown = std::min(unread.size(), frame_magic.size());
     if (unread.substr(0, shown) != frame_magic.substr(0, shown)) return base::Errc::malformed;
     return std::optional<Frame>();

@@ -8,7 +8,7 @@ namespace whitewater::net {
 namespace {
 
 constexpr std::size_t message_length_bytes = 4;
-// Bytes that one batch keeps between writes; a larger one is given back.
+// The largest buffer capacity that a FrameBatch keeps between writes. A larger buffer is freed.
 constexpr std::size_t kept_bytes_max = 1UL << 20;
 
 }  // namespace
@@ -65,7 +65,8 @@ void FrameBatch::close_frame() {
   WW_ASSERT(is_frame_open_);
   close_piece();
   std::uint32_t crc = 0;
-  std::size_t skip = frame_header_bytes;  // the first piece starts with the header's place
+  // The payload checksum skips the start of the first piece, which is the placeholder for the frame header.
+  std::size_t skip = frame_header_bytes;
   for (std::size_t i = frame_first_piece_; i < pieces_.size(); ++i) {
     const auto& piece = pieces_[i];
     const auto bytes =
@@ -84,7 +85,8 @@ void FrameBatch::seal() {
   if (is_frame_open_) close_frame();
   buffers_.clear();
   std::size_t total = 0;
-  std::size_t run_begin = 0;  // neighbouring inline pieces become one buffer
+  // Adjacent pieces of `inline_` are merged into one buffer. These two variables track the range merged so far.
+  std::size_t run_begin = 0;
   std::size_t run_bytes = 0;
   const auto end_run = [&] {
     if (run_bytes > 0) buffers_.emplace_back(inline_.data() + run_begin, run_bytes);

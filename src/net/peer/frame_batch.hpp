@@ -1,7 +1,7 @@
-// FrameBatch: what one write sends. Collects core messages and small frames, coalesces neighbouring messages into one
-// frame, computes the checksums, and yields the buffers of one gathered write. Payloads from `gather_bytes_min` on are
-// referenced, not copied; smaller ones are cheaper to copy than to carry as a buffer of their own. Reused from write to
-// write. Pure.
+// FrameBatch assembles the data for one vectored write to a peer. It collects Raft messages and small frames, coalesces
+// consecutive messages into one frame, and computes the checksums. Payloads of at least `gather_bytes_min` bytes are
+// referenced instead of copied. Smaller payloads are copied, which is cheaper than giving each its own buffer. The
+// object does no I/O, and is reused for each write.
 #pragma once
 
 #include <cstddef>
@@ -15,14 +15,14 @@
 namespace whitewater::net {
 
 inline constexpr std::size_t gather_bytes_min = 8UL << 10;
-// A frame of coalesced messages is closed when it has grown to this.
+// Once a frame of coalesced messages has reached this size, the next message starts a new frame.
 inline constexpr std::size_t coalesced_frame_bytes = 256UL << 10;
 
 class FrameBatch final : private MessageSink {
  public:
   void add_message(const core::Message& message);
   void add_frame(FrameType type, std::string_view payload);
-  // Closes the open frame. After it, buffers() is valid until the batch is changed.
+  // Finishes the current frame and prepares buffers() for writing. The buffers stay valid until the batch is modified.
   void seal();
   void clear();
 
@@ -31,7 +31,7 @@ class FrameBatch final : private MessageSink {
   [[nodiscard]] bool empty() const { return size_bytes_ == 0; }
 
  private:
-  // A run of inline bytes, or a referenced payload.
+  // One piece of the output: either a range of bytes in `inline_`, or a reference to a large payload.
   struct Piece {
     std::size_t offset = 0;
     std::size_t size_bytes = 0;
@@ -48,11 +48,14 @@ class FrameBatch final : private MessageSink {
   std::vector<Piece> pieces_;
   std::vector<std::string_view> buffers_;
   std::size_t piece_begin_ = 0;
-  std::size_t size_bytes_ = 0;  // of every closed frame and of the open one so far
+  // The total size of all finished frames, including their headers.
+  std::size_t size_bytes_ = 0;
   bool is_frame_open_ = false;
   FrameType frame_type_ = FrameType::messages;
-  std::size_t frame_begin_ = 0;        // offset of its header in inline_
-  std::size_t frame_first_piece_ = 0;  // its payload's pieces start here
+  // The offset of the current frame's header in `inline_`.
+  std::size_t frame_begin_ = 0;
+  // The index in `pieces_` of the current frame's first piece.
+  std::size_t frame_first_piece_ = 0;
   std::size_t frame_payload_bytes_ = 0;
 };
 

@@ -24,9 +24,9 @@ Refused refuse(RefusalReason reason, const LocalIdentity& self, std::string text
                       .text = std::move(text)}};
 }
 
-// The dialler has this member's own id: it dialled its own address, or two processes share one identity. Then the
-// process that takes part in the cluster is the original. If both do, the other members decide, because they know which
-// run has taken over.
+// Refuses a dialler that has this member's own id. Either the member dialled its own address, or two processes share
+// one identity. In the second case, the process that already participates in the cluster is the original. If both
+// participate, the other members decide, because they know which process has replaced the other.
 Refused refuse_own_id(const Hello& hello, const LocalIdentity& self) {
   if (run_of(hello) == self.run || (hello.run.is_zero() && hello.incarnation == self.incarnation)) {
     return refuse(RefusalReason::self_connection, self, "this is the dialling member itself");
@@ -49,7 +49,8 @@ Refused refuse_run(const Hello& hello, const LocalIdentity& self, const KnownRun
   const bool is_copy = verdict == RunVerdict::copied;
   const std::string text = is_copy ? "another process with the dialling member's identity is alive"
                                    : "another process with the dialling member's identity is connected";
-  // Version 1 knows neither of these reasons; it retries after this one.
+  // Protocol version 1 knows neither `copied` nor `undecided`. Send `overloaded` instead, after which such a dialler
+  // retries.
   if (!knows_copies(hello)) return refuse(RefusalReason::overloaded, self, text);
   return refuse(is_copy ? RefusalReason::copied : RefusalReason::undecided, self, text);
 }
@@ -121,7 +122,8 @@ AcceptDecision decide_hello(const Hello& hello, const LocalIdentity& self, const
                       std::to_string(protocol_version_max) + ", the dialler " + std::to_string(hello.version_min) +
                       " to " + std::to_string(hello.version_max));
   }
-  // The cluster is checked first: the address of another cluster makes every other reason irrelevant.
+  // Check the cluster before the member ids. If the dialler has reached another cluster, every other reason to refuse
+  // it is irrelevant.
   const bool is_other_cluster = !self.cluster.is_zero() && hello.cluster != self.cluster;
   if (checks_cluster(hello.channel) && is_other_cluster) {
     return refuse(RefusalReason::wrong_cluster, self,
@@ -134,8 +136,8 @@ AcceptDecision decide_hello(const Hello& hello, const LocalIdentity& self, const
                       " on, and the dialler speaks versions up to " + std::to_string(hello.version_max) +
                       ": start it with the version of whitewater that the other members run");
   }
-  // Before the receiver check: a dialler with this member's own id must learn that, even if it was looking for another
-  // one.
+  // This check comes before the receiver check. A dialler with this member's own id must learn about that, even if it
+  // wanted to reach a different member.
   if (hello.sender == self.node) return refuse_own_id(hello, self);
   if (!hello.receiver.is_zero() && hello.receiver != self.node) {
     return refuse(RefusalReason::wrong_receiver, self,
@@ -145,7 +147,8 @@ AcceptDecision decide_hello(const Hello& hello, const LocalIdentity& self, const
   if (checks_cluster(hello.channel) && self.cluster.is_zero()) {
     return refuse(RefusalReason::no_cluster, self, "this member belongs to no cluster yet");
   }
-  // Only members of this cluster enter the table, so no stranger can push one out of it.
+  // Record only members of this cluster in the table of known processes. The table is bounded, and an outsider must not
+  // be able to evict a member from it.
   if (!self.cluster.is_zero() && !is_other_cluster) {
     const base::RunId current = known.table.current(hello.sender);
     const RunClaim claim{hello.sender, run_of(hello), hello.incarnation, hello.takes_part || hello.run.is_zero()};
@@ -198,7 +201,8 @@ base::Result<DialDecision> decide_reply(const Frame& frame, const Hello& sent) {
   const auto reply = decode_hello_reply(frame.payload);
   if (reply.has_error()) return reply.error();
   if (reply->version < sent.version_min || reply->version > sent.version_max) return base::Errc::unsupported_version;
-  // The acceptor checks the same; a dialler that trusts no acceptor's version still never sends to the wrong one.
+  // The acceptor performs the same checks. The dialler repeats them so that it never sends to the wrong member or
+  // cluster, whichever software version the acceptor runs.
   if (!sent.receiver.is_zero() && reply->node != sent.receiver) return base::Errc::wrong_receiver;
   if (checks_cluster(sent.channel) && reply->cluster != sent.cluster) return base::Errc::wrong_cluster;
   return DialDecision(PeerInfo{.channel = sent.channel,

@@ -1,8 +1,10 @@
-// The first exchange on every peer connection, both sides, as pure decisions: which member, which cluster, which run of
-// the member, which protocol. A dialler that is refused is told why. A stale address record may lead to another pod, so
-// the dialler names the receiver that it means (docs/decisions/0005). If two processes have one member's identity, only
-// one of them speaks for it (run_table.hpp). Both sides also tell what they know of each other's log. The loops are
-// peer_dial.cpp and peer_acceptor.cpp. Does not authenticate: that is TLS's part.
+// This file has the decision logic for both sides of the handshake that starts every peer connection. The handshake
+// establishes the member, the cluster, the member's process ("run") and the protocol version. Both sides also report
+// what they know about each other's log. A refused dialler receives the reason.
+//
+// A stale DNS record may lead to another pod, so the dialler states which member it wants to reach
+// (docs/decisions/0005). If two processes have the same member identity, only one of them is accepted (run_table.hpp).
+// The handshake does not authenticate anybody; TLS does that. The I/O is in peer_dial.cpp and peer_acceptor.cpp.
 #pragma once
 
 #include <cstdint>
@@ -22,43 +24,50 @@
 
 namespace whitewater::net {
 
-// base/features.hpp and rpc/kinds.hpp have the versions of commands and of calls.
+// The range of peer protocol versions that this binary supports. The versions that individual log commands and RPCs
+// require are listed in base/features.hpp and rpc/kinds.hpp.
 inline constexpr std::uint16_t protocol_version_min = 1;
 inline constexpr std::uint16_t protocol_version_max = 15;
-// From this version on heartbeats tell what each member has acknowledged, and the copy of a member is told that it is
-// one.
+// From this protocol version on, heartbeats report which entries each member has acknowledged. A process that runs on a
+// copy of a member's disk is also told that it is a copy.
 inline constexpr std::uint16_t protocol_version_testimony = 2;
-// From this version on a member may have TLS.
+// From this protocol version on, members can use TLS between each other.
 inline constexpr std::uint16_t protocol_version_tls = 3;
-// From this version on a follower commits what its leader has promised.
+// From this protocol version on, an append can state up to which index the leader's log is durable (a "promise"). A
+// follower that forms a majority with the leader commits those entries once they are on its own disk.
 inline constexpr std::uint16_t protocol_version_promises = 6;
-// From this version on a member tells where its log ends, and its answers carry a core::MemberStatus.
+// From this protocol version on, a member reports its last log entry in the handshake, and its Raft responses carry a
+// core::MemberStatus.
 inline constexpr std::uint16_t protocol_version_log_ends = 9;
-// From this version on a connection of the discovery channel stays open after a call.
+// From this protocol version on, a connection on the discovery channel stays open after an RPC, so that it can be
+// reused.
 inline constexpr std::uint16_t protocol_version_kept_calls = 10;
-// From this version on a member sends and answers pulses.
+// From this protocol version on, members send each other health reports (core::Pulse) and respond to them.
 inline constexpr std::uint16_t protocol_version_pulses = 12;
-// From this version on a pulse may tell base::Symptom::entries_lost.
+// From this protocol version on, a health report (core::Pulse) may contain base::Symptom::entries_lost.
 inline constexpr std::uint16_t protocol_version_entries_lost = 14;
-// From this version on a member takes the chunks of a snapshot in compressed form too.
+// From this protocol version on, a member also accepts compressed snapshot chunks.
 inline constexpr std::uint16_t protocol_version_compressed_chunks = 15;
-// host:port, as the configuration will hold it.
+// The maximum length of the host:port that a peer advertises. The cluster configuration stores the address, so its
+// limit applies.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;
 
-// What a connection is for. Heartbeats and votes may get a connection of their own so that no bulk data is ahead of
-// them.
+// The purpose of a peer connection. Heartbeats and votes can use a separate connection, so that they never queue behind
+// bulk data.
 enum class Channel : std::uint8_t {
-  raft = 1,       // core messages of every kind
-  control = 2,    // core messages that must not wait: heartbeats, votes, read rounds
-  discovery = 3,  // the calls of rpc/kinds.hpp; open to members without a cluster
-  snapshot = 4,   // bulk transfer
+  raft = 1,       // Carries Raft messages of every kind.
+  control = 2,    // Carries urgent Raft messages: heartbeats, votes and ReadIndex rounds.
+  discovery = 3,  // Carries the RPCs of rpc/kinds.hpp. A member needs no cluster to use it.
+  snapshot = 4,   // Carries a snapshot transfer.
 };
 
-// Whether the members of a cluster refuse each other's plain text. It counts only when it is told within TLS.
+// States whether the cluster is "closed", which means that its members refuse peer connections without TLS. A receiver
+// trusts this information only if it arrives over TLS.
 struct Closure {
   bool is_closed = false;
-  base::Index as_of{};  // the entry up to which the teller knows it; zero: not known
+  // The log index up to which the sender's knowledge of `is_closed` is current, or zero if the sender does not know.
+  base::Index as_of{};
   bool operator==(const Closure&) const = default;
 };
 
@@ -66,33 +75,47 @@ struct Hello {
   std::uint16_t version_min = protocol_version_min;
   std::uint16_t version_max = protocol_version_max;
   Channel channel = Channel::raft;
-  base::ClusterId cluster;  // zero: no cluster yet
+  // The sender's cluster, or zero if it belongs to no cluster yet.
+  base::ClusterId cluster;
   base::NodeId sender;
-  base::NodeId receiver;          // the member that the dialler means; zero: any
-  base::Incarnation incarnation;  // the sender's run
-  std::string sender_name;        // pod name or the like, for people and for the membership rules of discovery
-  std::string sender_address;     // host:port at which the sender can be dialled
-  // Not sent by version 1.
-  base::RunId run{};            // zero: not told
-  bool takes_part = false;      // false while the sender still asks the others about itself
-  core::Testimony testimony{};  // about the receiver
-  Closure closure{};            // since version 3
+  // The member that the dialler wants to reach, or zero for any member.
+  base::NodeId receiver;
+  // How many times the sender has been started on its disk.
+  base::Incarnation incarnation;
+  // The sender's name, such as its pod name. It is shown to operators and used by discovery's membership rules.
+  std::string sender_name;
+  // The host:port at which the sender can be dialled.
+  std::string sender_address;
+  // Protocol version 1 does not send the following fields.
+  // The random id of the sender's process, or zero if it was not sent.
+  base::RunId run{};
+  // True if the sender participates in the cluster. It is false while a starting sender still asks the other members
+  // what they know about it.
+  bool takes_part = false;
+  // The sender's Raft state, and what it knows about the receiver's log.
+  core::Testimony testimony{};
+  // Whether the cluster requires TLS between members. It is sent since protocol version 3.
+  Closure closure{};
   bool operator==(const Hello&) const = default;
 };
 
 struct HelloReply {
-  std::uint16_t version = protocol_version_max;  // the one to use from here on
+  // The negotiated protocol version, which both sides use for the rest of the connection.
+  std::uint16_t version = protocol_version_max;
   base::ClusterId cluster;
   base::NodeId node;
   base::Incarnation incarnation;
   std::string name;
   std::string address;
-  // Not sent by version 1.
+  // Protocol version 1 does not send the following fields.
   base::RunId run{};
   bool takes_part = false;
-  core::Testimony testimony{};            // about the dialler
-  base::Incarnation known_incarnation{};  // the newest of the dialler's earlier runs that was heard
-  Closure closure{};                      // since version 3
+  // The acceptor's Raft state, and what it knows about the dialler's log.
+  core::Testimony testimony{};
+  // The highest start count (incarnation) that the acceptor has seen from earlier processes of the dialling member.
+  base::Incarnation known_incarnation{};
+  // Whether the cluster requires TLS between members. It is sent since protocol version 3.
+  Closure closure{};
   bool operator==(const HelloReply&) const = default;
 };
 
@@ -103,25 +126,31 @@ enum class RefusalReason : std::uint8_t {
   wrong_receiver = 4,
   stale_incarnation = 5,
   self_connection = 6,
-  no_cluster = 7,  // the receiver belongs to no cluster yet, so it takes no Raft messages
-  overloaded = 8,  // too many peer connections
-  // Only told to diallers of version 2.
-  undecided = 9,  // another process with the dialler's identity may be alive
-  copied = 10,    // it is alive: the dialler runs on a copy of its disk
-  // Only told to diallers of version 3.
-  plain_text = 11,  // the cluster is closed
+  // The receiver belongs to no cluster yet, so it accepts no Raft messages.
+  no_cluster = 7,
+  // The receiver has too many peer connections.
+  overloaded = 8,
+  // The next two reasons are sent only to diallers that support protocol version 2.
+  undecided = 9,  // Another process with the dialler's identity may still be alive.
+  copied = 10,    // Another process with that identity is alive, so the dialler runs on a copy of its disk.
+  // The next reason is sent only to diallers that support protocol version 3.
+  plain_text = 11,  // The cluster requires TLS between members, and the dialler used none.
 };
 
 struct Refusal {
   RefusalReason reason = RefusalReason::malformed;
-  base::ClusterId cluster;  // the refuser's
+  // The cluster of the refusing member.
+  base::ClusterId cluster;
   base::NodeId node;
-  base::Incarnation incarnation;  // stale_incarnation: the newest known of the dialler, else the refuser's own
-  std::string text;               // a sentence with the next step
+  // For `stale_incarnation`, the dialler's newest known incarnation. For other reasons, the refusing member's own
+  // incarnation.
+  base::Incarnation incarnation;
+  // A sentence for the operator that explains the refusal and what to do about it.
+  std::string text;
   bool operator==(const Refusal&) const = default;
 };
 
-// What this member says about itself.
+// The identity that this member presents in a handshake.
 struct LocalIdentity {
   base::ClusterId cluster;
   base::NodeId node;
@@ -130,10 +159,11 @@ struct LocalIdentity {
   std::string address;
   base::RunId run{};
   bool takes_part = false;
-  std::uint16_t version_min = protocol_version_min;  // that a member of this cluster has to speak
+  // The oldest protocol version that a member of this cluster is allowed to use.
+  std::uint16_t version_min = protocol_version_min;
 };
 
-// What an accepted handshake proved about the other side.
+// What a successful handshake has established about the remote peer.
 struct PeerInfo {
   Channel channel = Channel::raft;
   std::uint16_t version = protocol_version_max;
@@ -142,27 +172,34 @@ struct PeerInfo {
   base::Incarnation incarnation;
   std::string name;
   std::string address;
-  std::string source{};  // of a dialler: the IP address that its connection came from
-  base::RunId run{};     // where version 1 tells none, made of the incarnation
+  // The IP address that the connection came from. It is set only if the peer is the dialler.
+  std::string source{};
+  // The random id of the peer's process. Protocol version 1 sends none, so the peer's incarnation is used instead.
+  base::RunId run{};
   bool takes_part = false;
-  core::Testimony testimony{};            // about this member
-  base::Incarnation known_incarnation{};  // the newest of this member's earlier runs that an acceptor has heard
+  // The peer's Raft state, and what it knows about this member's log.
+  core::Testimony testimony{};
+  // The highest start count (incarnation) that the peer has seen from earlier processes of this member. It is set only
+  // if the peer is the acceptor.
+  base::Incarnation known_incarnation{};
   Closure closure{};
-  bool is_encrypted = false;  // and so it has proved that it is a member
+  // True if the connection uses TLS, which means that the peer has proved that it is a member.
+  bool is_encrypted = false;
 };
 
 [[nodiscard]] std::string encode(const Hello& hello);
 [[nodiscard]] std::string encode(const HelloReply& reply);
 [[nodiscard]] std::string encode(const Refusal& refusal);
-// Errors: malformed, limit_exceeded.
+// These decoders fail with Errc::malformed if the bytes are invalid or a field exceeds its limit.
 [[nodiscard]] base::Result<Hello> decode_hello(std::string_view bytes);
 [[nodiscard]] base::Result<HelloReply> decode_hello_reply(std::string_view bytes);
 [[nodiscard]] base::Result<Refusal> decode_refusal(std::string_view bytes);
 
-// The oldest protocol that knows all that is in the message. A peer of an earlier version must not get it: it would skip
-// the command, and its store would differ from then on.
+// Returns the oldest protocol version that supports everything in `message`. The message must not be sent to a peer
+// with an older version: that peer would skip the unknown command, and its store would diverge.
 [[nodiscard]] std::uint16_t version_needed(const core::Message& message);
-// Takes out of the message, or replaces, the fields that this version does not know and can do without.
+// Prepares `message` for a peer that uses protocol `version`, by removing or replacing the optional fields that this
+// version does not support.
 void adapt_to_version(core::Message& message, std::uint16_t version);
 
 [[nodiscard]] std::string_view to_string(RefusalReason reason);
@@ -172,34 +209,39 @@ void adapt_to_version(core::Message& message, std::uint16_t version);
 [[nodiscard]] Hello make_hello(const LocalIdentity& self, Channel channel, base::NodeId receiver,
                                const core::Testimony& testimony = {});
 
-// The acceptor's decision on the dialler's first frame.
+// The acceptor's decision on the dialler's first frame is either Accepted or Refused.
 struct Accepted {
   PeerInfo peer;
   HelloReply reply;
 };
 struct Refused {
   Refusal refusal;
-  // The dialler has this member's identity and takes part in the cluster, and this process does not yet: it runs on a
-  // copy of the disk.
+  // True if this process has found out that it runs on a copy of the dialler's disk. That is the case if the dialler
+  // has the same member id and already participates in the cluster, while this process does not yet.
   bool is_own_original = false;
-  PeerInfo dialler = {};  // as it introduced itself, without proof; empty when its hello does not decode
+  // The unverified identity that the dialler claimed. It is empty if the dialler's Hello could not be decoded.
+  PeerInfo dialler = {};
 };
 using AcceptDecision = std::variant<Accepted, Refused>;
-// When the member's current run was last heard over a connection that still stands; empty without such a connection.
+// A function that returns when data last arrived from the given process ("run") of a member, on a connection that is
+// still open. It returns nullopt if there is no such connection.
 using LastHeard = std::function<std::optional<base::Instant>(base::NodeId member, base::RunId run)>;
 struct KnownRuns {
   base::Instant now;
-  RunTable& table;  // records the runs that are accepted as members of this cluster
+  // The table that records which process is currently accepted for each member of this cluster.
+  RunTable& table;
   const LastHeard& last_heard;
 };
 [[nodiscard]] AcceptDecision decide_hello(const Hello& hello, const LocalIdentity& self, const KnownRuns& known);
-// decide_hello() for an undecoded frame; also refuses malformed ones.
+// Decodes the dialler's first frame and passes it to decide_hello(). It refuses a frame that is not a well-formed
+// Hello.
 [[nodiscard]] AcceptDecision on_first_frame(const Frame& frame, const LocalIdentity& self, const KnownRuns& known);
 
-// For a dialler without TLS where that is needed. It learns nothing about the cluster.
+// Returns the refusal for a dialler that uses no TLS although the cluster requires it. The refusal reveals nothing
+// about the cluster.
 [[nodiscard]] Refused refuse_plain_text(const Frame& first);
 
-// The dialler's decision on the acceptor's first frame.
+// The outcome of a handshake for the dialler: the acceptor's identity if it was accepted, or else the refusal.
 using DialDecision = std::variant<PeerInfo, Refusal>;
 [[nodiscard]] base::Result<DialDecision> decide_reply(const Frame& frame, const Hello& sent);
 

@@ -1,6 +1,6 @@
-// Bytes of the handshake's frames. Each starts with a format number of its own, so that a later protocol can still
-// refuse an earlier one in words that it understands; fields are only ever appended, and a reader ignores what follows
-// those it knows.
+// This file encodes and decodes the payloads of the handshake frames. Each payload starts with its own format number,
+// so that a newer protocol version can still send a refusal that an older one understands. New fields are only ever
+// appended, and a decoder ignores any bytes after the fields that it knows.
 #include "base/assert.hpp"
 #include "base/codec.hpp"
 #include "core/lineage.hpp"
@@ -25,7 +25,7 @@ core::EntryId read_entry_id(ByteReader& reader) {
   return {index, core::Term(reader.u64())};
 }
 
-// What version 2 has appended to both hellos.
+// Writes the fields that protocol version 2 appends to both Hello and HelloReply.
 void write_run(ByteWriter& writer, base::RunId run, bool takes_part, const core::Testimony& testimony) {
   writer.u64(run.value);
   writer.u8(takes_part ? 1 : 0);
@@ -42,9 +42,10 @@ void read_run(ByteReader& reader, base::RunId& run, bool& takes_part, core::Test
   testimony.acknowledged = read_entry_id(reader);
 }
 
-// Fields that may be left out have a tag, and come in the order of their tags.
+// Each optional field of a handshake is preceded by one of these tags. The fields appear in the order of their tags.
 constexpr std::uint8_t closure_tag = 1;
-constexpr std::uint8_t promise_tag = 2;  // of the versions 6 to 8: an entry that the sender's log holds
+// Only protocol versions 6 to 8 send this tag. Its field is the id of an entry that the sender's log holds.
+constexpr std::uint8_t promise_tag = 2;
 constexpr std::uint8_t log_end_tag = 3;
 constexpr std::uint8_t lineage_tag = 4;
 
@@ -77,7 +78,7 @@ void read_tagged(ByteReader& reader, Closure& closure, core::Testimony& testimon
     tag = next_tag();
   }
   if (tag == lineage_tag) {
-    // A lineage without terms counts as absent, as it does when it is written.
+    // Treat a lineage (the summary of the terms in the sender's log) as absent if it is empty, as the encoder does.
     const auto lineage = core::decode_lineage(reader.blob(core::lineage_bytes_max));
     if (lineage && !lineage->spans.empty()) testimony.lineage = *lineage;
   }

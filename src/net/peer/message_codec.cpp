@@ -20,7 +20,7 @@ using base::Result;
 using base::SharedBytes;
 using base::Term;
 
-// The first byte of a message. Numbers are never reused.
+// The message kind, which is the first byte of an encoded message. A number must never be reused for another kind.
 enum class Kind : std::uint8_t {
   append_request = 1,
   append_response = 2,
@@ -45,11 +45,11 @@ constexpr std::size_t proposal_head_bytes = 16 + 4;
 constexpr std::size_t request_id_bytes = 16;
 constexpr std::size_t acknowledged_bytes = 3 * 8;
 constexpr std::size_t status_bytes = 1 + 4;
-// Each change: kind, id and a name.
+// The maximum encoded size of a configuration change. Each changed member takes a kind, an id and a name.
 constexpr std::size_t change_bytes_max =
     3 + core::configuration_members_max * (1 + 8 + 4 + core::member_name_bytes_max);
 
-// Encoded sizes of the bodies.
+// A visitor that returns the encoded size of each type of message body.
 struct BodySize {
   std::size_t operator()(const core::AppendRequest& body) const {
     std::size_t size = append_head_bytes + (body.promised.is_zero() ? 0 : 8);
@@ -85,7 +85,8 @@ std::uint8_t flags(bool first, bool second = false) {
   return static_cast<std::uint8_t>((first ? 1U : 0U) | (second ? 2U : 0U));
 }
 
-// The default is left out, so that a link can drop the status for an earlier version.
+// Returns true if the message's status must be encoded. A default status is omitted, so a sender can leave the field
+// out for an older protocol version by resetting it.
 bool has_status(const core::Message& message) {
   return message.status != core::MemberStatus{} && core::carries_status(message.body);
 }
@@ -103,7 +104,7 @@ class Encoder {
     writer().u32(static_cast<std::uint32_t>(body.entries.size()));
     Index expected = body.prev_index.next();
     for (const auto& entry : body.entries) {
-      // The index is not sent: the receiver counts from prev_index.
+      // An entry's index is not encoded, because the receiver derives it from `prev_index`.
       WW_ASSERT_MSG(entry.index == expected, "the entries of an append are contiguous");
       expected = expected.next();
       u64(entry.term.value);
@@ -126,7 +127,8 @@ class Encoder {
     u64(body.read_round);
     u64(body.released.value);
     u64(body.leader_commit.value);
-    if (body.acknowledged.empty()) return;  // nothing follows, as in version 1
+    // An empty list is omitted entirely, which gives the format of protocol version 1.
+    if (body.acknowledged.empty()) return;
     writer().u32(static_cast<std::uint32_t>(body.acknowledged.size()));
     for (const core::Acknowledged& one : body.acknowledged) {
       u64(one.member.value);
@@ -219,7 +221,7 @@ class Encoder {
   MessageSink& sink_;
 };
 
-// Reads one message. The first refusal wins; the caller looks at it once, at the end.
+// Decoder decodes one message. It remembers only the first error, and reports it once decoding has finished.
 class Decoder {
  public:
   Decoder(std::string_view bytes, SliceSource& slices) : reader_(bytes), slices_(slices) {}
@@ -403,7 +405,8 @@ class Decoder {
     const NodeId node(reader_.u64());
     return {.node = node, .sequence = reader_.u64()};
   }
-  // A number of elements that the rest of the bytes can hold, each of at least `element_bytes_min`.
+  // Reads an element count, and checks that the remaining bytes can hold that many elements of at least
+  // `element_bytes_min` each. If the count is too large, it records an error and returns 0.
   std::size_t count(std::size_t element_bytes_min) {
     const std::size_t count = reader_.u32();
     if (count > core::message_entries_max) {
@@ -441,7 +444,7 @@ class Decoder {
   SliceSource& slices_;
   std::optional<Errc> refusal_;
   std::size_t payload_bytes_ = 0;
-  std::size_t largest_bytes_ = 0;  // of one payload
+  std::size_t largest_bytes_ = 0;  // The size of the largest payload decoded so far.
 };
 
 }  // namespace

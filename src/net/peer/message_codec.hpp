@@ -1,7 +1,7 @@
-// core::Message to bytes and back. Decoding accepts any bytes: every count and length is held against core/messages.hpp
-// before memory is taken, and what comes out satisfies what the types promise (contiguous entries, known enumerators).
-// Payloads of decoded entries are slices of one shared buffer per frame. The formats are in
-// docs/internals/wire-protocol.md. Pure.
+// These functions encode and decode a core::Message in the format of docs/internals/wire-protocol.md. They do no I/O.
+// The decoder is safe on arbitrary input: it checks every count and length against the limits in core/messages.hpp
+// before it allocates memory. A decoded message satisfies the invariants of its type, such as contiguous entries and
+// valid enumerators. The payloads of decoded entries are slices of one shared buffer per frame.
 #pragma once
 
 #include <memory>
@@ -15,7 +15,8 @@
 
 namespace whitewater::net {
 
-// Where the encoder puts a message: small bytes in line, large payloads by reference.
+// The output of the message encoder. The encoder appends small fields to inline_bytes(), and passes entry payloads to
+// payload() so that large ones need not be copied.
 class MessageSink {
  public:
   virtual ~MessageSink() = default;
@@ -24,15 +25,16 @@ class MessageSink {
 };
 
 void encode_message(const core::Message& message, MessageSink& sink);
-// The encoded size, without encoding.
+// Returns the size that `message` has when encoded, without encoding it.
 [[nodiscard]] std::size_t encoded_size_bytes(const core::Message& message);
 
-// Gives out slices of a frame's payload. A payload without an owner is copied once, when the first slice is asked for,
-// so that a frame without entries costs no allocation and one with a thousand costs one.
+// SliceSource creates reference-counted slices of a frame's payload. If the payload has no owner, it is copied once,
+// when the first slice is requested. A frame without entries therefore needs no copy, and a frame with a thousand
+// entries needs only one.
 class SliceSource {
  public:
   SliceSource(std::string_view bytes, std::shared_ptr<const void> owner) : bytes_(bytes), owner_(std::move(owner)) {}
-  // `part` must lie within the bytes.
+  // Returns a reference-counted slice for `part`, which must lie within the bytes that were passed to the constructor.
   [[nodiscard]] base::SharedBytes slice(std::string_view part);
 
  private:
@@ -41,9 +43,11 @@ class SliceSource {
   const char* shared_begin_ = nullptr;
 };
 
-// Errors: malformed, limit_exceeded, or unsupported_version for a kind of message that this binary does not know.
+// Decodes one message. Fails with malformed, with limit_exceeded, or with unsupported_version if this binary does not
+// know the kind of message.
 [[nodiscard]] base::Result<core::Message> decode_message(std::string_view bytes, SliceSource& slices);
-// The payload of a `messages` frame: { u32 length, message } until its end. Appends to `out`.
+// Decodes the payload of a `messages` frame, which is a sequence of { u32 length, message }, and appends the messages
+// to `out`.
 [[nodiscard]] base::Result<void> decode_messages(std::string_view payload, const std::shared_ptr<const void>& owner,
                                                  std::vector<core::Message>& out);
 

@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::size_t past_runs_max = 8;
 constexpr base::Duration step_max = base::seconds(1);
-// After a partition the kernel delivers what an ended process had left unsent. That comes at once, and proves no life.
+// Data from a peer proves that it is alive only if it is spread over at least this time. After a partition heals, the
+// kernel delivers in one burst what an exited process had left unsent.
 constexpr base::Duration late_frames_time = base::milliseconds(400);
 
 }  // namespace
@@ -39,7 +40,8 @@ RunVerdict RunTable::judge_known(Runs& runs, base::Instant now, const RunClaim& 
                                  std::optional<base::Instant> heard) {
   if (claim.run == runs.current) return RunVerdict::accepted;
   if (claim.run == runs.previous && now < runs.previous_until) {
-    // The original is back. The run that was accepted meanwhile is a copy, and is told so when it calls again.
+    // The original process has reconnected in time. The process that was accepted in the meantime is a copy, and is
+    // refused as one when it dials again.
     runs.current = std::exchange(runs.previous, {});
     runs.takes_part = true;
     runs.earlier = std::max(runs.earlier, std::exchange(runs.incarnation, {}));
@@ -55,7 +57,7 @@ RunVerdict RunTable::judge_known(Runs& runs, base::Instant now, const RunClaim& 
       runs.heard_at = now;
       runs.heard_again.reset();
     }
-    // `heard` goes back when one of two connections closes.
+    // Use `heard` only if it has advanced. It can move backwards when one of the process's two connections closes.
     if (*heard > runs.heard) {
       runs.heard = *heard;
       runs.heard_at = now;
@@ -70,8 +72,9 @@ RunVerdict RunTable::judge_known(Runs& runs, base::Instant now, const RunClaim& 
 }
 
 void RunTable::take_over(Runs& runs, base::Instant now, base::RunId run) {
-  // A run that has only called is not remembered. Otherwise each of two that start together could end the other, and
-  // copies that start again and again would use up the original's right to come back.
+  // Remember the replaced process only if it participated in the cluster. Otherwise two processes that start at the
+  // same time could each force the other to exit. Copies that restart repeatedly could also displace the original from
+  // `previous`, so that it could no longer come back.
   if (runs.takes_part) {
     if (!runs.previous.is_zero()) runs.past.push_back(runs.previous);
     if (runs.past.size() > past_runs_max) runs.past.erase(runs.past.begin());

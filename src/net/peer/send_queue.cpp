@@ -23,7 +23,7 @@ bool SendQueue::is_urgent(const core::Message& message) { return !is_bulk(messag
 bool SendQueue::push(core::Message message, base::Instant now) {
   const auto size_bytes = encoded_size_bytes(message);
   if (is_urgent(message)) {
-    // The oldest message goes, because a later one of its kind supersedes it.
+    // If the urgent lane is full, drop its oldest message, because a later message of the same kind supersedes it.
     if (urgent_.size() >= limits_.urgent_messages_max) drop(urgent_, urgent_.begin());
     size_bytes_ += size_bytes;
     urgent_.push_back({std::move(message), size_bytes, now});

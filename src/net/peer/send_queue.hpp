@@ -1,7 +1,9 @@
-// SendQueue: what waits to be written to one peer, bounded in messages and bytes. Two lanes: messages that must not
-// wait behind bulk data (heartbeats, votes, read rounds, acknowledgements) overtake the appends; within a lane the
-// order is kept, because an append that overtakes another is rejected. When full, the oldest append makes room, since
-// Raft resends it, and a forwarded proposal is refused rather than silently lost. Pure; the loop around it is PeerLink.
+// SendQueue holds the messages that wait to be written to one peer, with limits on their number and size. It has two
+// lanes, so that urgent messages (heartbeats, votes, ReadIndex rounds and acknowledgements) overtake appends. Each lane
+// is FIFO, because a follower rejects an append that overtakes another.
+//
+// When the queue is full, it drops the oldest append, which Raft sends again. It never silently drops a forwarded
+// proposal to make room, but refuses a new one instead. The class does no I/O; PeerLink writes the messages.
 #pragma once
 
 #include <cstddef>
@@ -17,20 +19,22 @@ namespace whitewater::net {
 struct SendQueueLimits {
   std::size_t urgent_messages_max = 1024;
   std::size_t bulk_messages_max = 4096;
-  std::size_t bytes_max = 24UL << 20;  // of both lanes together, as encoded
+  // The limit on the encoded size of all queued messages, urgent and bulk together.
+  std::size_t bytes_max = 24UL << 20;
 };
 
 class SendQueue {
  public:
   explicit SendQueue(SendQueueLimits limits) : limits_(limits) {}
 
-  // False when this very message was dropped. Older ones may have been dropped to make room.
+  // Queues `message`, and may drop older messages to make room. Returns false if `message` itself had to be dropped.
   bool push(core::Message message, base::Instant now);
-  // Moves out up to `bytes_max` (at least one message if there is any), the urgent ones first.
+  // Moves messages of up to `bytes_max` in total to `out`, urgent ones first. It takes at least one message unless the
+  // queue is empty.
   void take_batch(std::size_t bytes_max, std::vector<core::Message>& out);
-  // Forgets everything.
+  // Drops all queued messages, and counts them as dropped.
   void clear();
-  // Drops messages that were queued before `time`: after a long wait for a connection they are of no use to their
+  // Drops the messages that were queued before `time`. After a long wait for a connection, they are of no use to the
   // receiver.
   void drop_older_than(base::Instant time);
 

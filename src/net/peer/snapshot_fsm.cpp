@@ -35,8 +35,9 @@ base::Result<std::optional<base::Index>> SnapshotSendFsm::on_frame(const Frame& 
 }
 
 base::Result<std::optional<base::Index>> SnapshotSendFsm::on_ack(const SnapshotAck& ack) {
-  // Acknowledgements are cumulative, so one may skip numbers, but not go beyond what was sent. One without news would
-  // only keep the idle time-out from ending the transfer.
+  // Acknowledgements are cumulative, so one may skip sequence numbers, but it must not exceed the last chunk sent. An
+  // acknowledgement that makes no progress is rejected too, because it would only keep the idle timeout from aborting
+  // the transfer.
   if (ack.sequence > sent_count_ || ack.sequence <= acked_count_) return Errc::malformed;
   acked_count_ = ack.sequence;
   return std::optional<base::Index>();
@@ -44,7 +45,7 @@ base::Result<std::optional<base::Index>> SnapshotSendFsm::on_ack(const SnapshotA
 
 base::Result<std::optional<base::Index>> SnapshotSendFsm::on_done(const SnapshotDone& done) const {
   if (done.failure) return *done.failure;
-  // The receiver cannot have installed a snapshot before it has taken all of it.
+  // The receiver cannot have installed the snapshot before it has received and acknowledged all of it.
   if (!is_installing()) return Errc::malformed;
   return std::optional(done.installed);
 }
@@ -69,8 +70,8 @@ base::Result<SnapshotReceiveFsm::Input> SnapshotReceiveFsm::on_frame(const Frame
 
 OfferVerdict decide_offer(const std::optional<RunningTransfer>& running, base::Term offered) {
   if (!running) return OfferVerdict::take;
-  // The connection of the running transfer is over, and only its handler has to return. So a sender that comes back may
-  // displace its own earlier transfer.
+  // A new offer replaces a transfer from an older term, or a transfer whose connection has already closed. The second
+  // case lets a sender that reconnects replace its own earlier transfer, whose handler has not returned yet.
   if (running->is_ended || offered > running->term) return OfferVerdict::displace;
   return OfferVerdict::busy;
 }

@@ -1,6 +1,6 @@
-// The order of a snapshot transfer as pure decisions, for both ends: which frame may come now, how many chunks may be
-// on their way, and which of two offers wins. The loops are snapshot_sender.cpp and snapshot_receiver.cpp. No clock, no
-// I/O.
+// These state machines define the protocol of a snapshot transfer for both ends. They decide which frame is valid next,
+// how many chunks may be in flight, and which of two competing offers wins. They read no clock and do no I/O, which is
+// in snapshot_sender.cpp and snapshot_receiver.cpp.
 #pragma once
 
 #include <cstddef>
@@ -13,23 +13,26 @@
 
 namespace whitewater::net {
 
-// The sender after its offer was accepted: a window of chunks that are not acknowledged yet, then the end.
+// The sender's state machine after its snapshot offer was accepted. The sender keeps a bounded window of unacknowledged
+// chunks in flight, and finally sends the end frame.
 class SnapshotSendFsm {
  public:
   explicit SnapshotSendFsm(std::size_t window_chunks);
 
   [[nodiscard]] bool may_send_chunk() const { return !is_end_sent_ && outstanding_count() < window_chunks_; }
-  // The next chunk's number; only while may_send_chunk().
+  // Allocates and returns the sequence number of the next chunk. Call it only if may_send_chunk() is true.
   [[nodiscard]] std::uint64_t take_sequence();
   void on_end_sent();
-  // Takes a frame of the receiver. Returns nothing yet, the installed index, the receiver's reason for failing, or
-  // malformed for an answer that does not fit.
+  // Processes a frame from the receiver. Returns nullopt while the transfer continues, and the snapshot's index once it
+  // is installed. Fails with the receiver's error if it reports one, or with malformed if the frame violates the
+  // protocol.
   [[nodiscard]] base::Result<std::optional<base::Index>> on_frame(const Frame& frame);
 
   [[nodiscard]] std::uint64_t sent_count() const { return sent_count_; }
   [[nodiscard]] std::uint64_t acked_count() const { return acked_count_; }
   [[nodiscard]] std::uint64_t outstanding_count() const { return sent_count_ - acked_count_; }
-  // Everything was taken; only the outcome is missing.
+  // Returns true if the end frame is sent and the receiver has acknowledged every chunk, so that only the result of the
+  // installation is outstanding.
   [[nodiscard]] bool is_installing() const { return is_end_sent_ && outstanding_count() == 0; }
 
  private:
@@ -42,11 +45,13 @@ class SnapshotSendFsm {
   bool is_end_sent_ = false;
 };
 
-// The receiver after it has accepted an offer: chunks in order without a gap, then the end.
+// The receiver's state machine after it has accepted a snapshot offer. It expects the chunks in order and without gaps,
+// followed by the end frame.
 class SnapshotReceiveFsm {
  public:
   using Input = std::variant<SnapshotChunk, SnapshotEnd>;
-  // What the frame brings, or malformed. A chunk's bytes are valid while the frame is, and until the next call.
+  // Returns the chunk or end marker in `frame`, or fails with malformed. A chunk's bytes stay valid only while the
+  // frame does, and only until the next call.
   [[nodiscard]] base::Result<Input> on_frame(const Frame& frame);
 
  private:
@@ -55,15 +60,17 @@ class SnapshotReceiveFsm {
   bool is_ended_ = false;
 };
 
-// One transfer at a time: what to do with a new offer while another is served.
+// The decision on a new snapshot offer. A member receives only one snapshot at a time.
 enum class OfferVerdict {
-  take,      // nobody else: serve it
-  displace,  // end the running one, wait until it has left, then serve this
-  busy,      // refuse
+  take,      // No other transfer is running, so start this one.
+  displace,  // Abort the running transfer, wait until it has stopped, and then start this one.
+  busy,      // Refuse the offer and continue the running transfer.
 };
 struct RunningTransfer {
-  base::Term term;        // of its sender's leadership
-  bool is_ended = false;  // its connection is over, its handler has not returned yet
+  // The term in which the transfer's sender is the leader.
+  base::Term term;
+  // True if the transfer's connection has closed but its handler has not returned yet.
+  bool is_ended = false;
 };
 [[nodiscard]] OfferVerdict decide_offer(const std::optional<RunningTransfer>& running, base::Term offered);
 

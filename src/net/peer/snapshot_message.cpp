@@ -73,7 +73,7 @@ std::optional<std::string> encode_compressed(const SnapshotChunk& chunk) {
   const std::size_t head_bytes = out.size();
   const std::size_t room_bytes = chunk.bytes.size() / 8 * 7;
   out.resize(head_bytes + room_bytes);
-  // LZ4 returns zero when the result does not fit.
+  // LZ4 returns zero if the compressed data does not fit into `room_bytes`.
   const int size_bytes = LZ4_compress_default(chunk.bytes.data(), out.data() + head_bytes,
                                               static_cast<int>(chunk.bytes.size()), static_cast<int>(room_bytes));
   if (size_bytes <= 0) return std::nullopt;
