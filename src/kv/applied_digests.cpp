@@ -20,7 +20,7 @@ const AppliedDigests::Point* AppliedDigests::Ring::find(std::uint64_t number) co
 void AppliedDigests::on_applied(Index index, std::uint64_t effects, std::uint64_t state) {
   WW_ASSERT(index == last_.next());
   last_ = index;
-  // With the index, so that it shows which entry has done it.
+  // The entry's index is mixed in, so that the sum also depends on which entry had the effects.
   sum_ += mix(effects + mix(index.value));
   newest_.add({sum_, state});
   if (index.value % lasting_step == 0) lasting_.add({sum_, state});

@@ -1,7 +1,10 @@
-// AppliedDigests: proves that two members have applied the same. For some applied indexes it keeps a running sum over what
-// the entries have done to the records, and a digest of the state beside the keys. Neither depends on slices, on the
-// backend, on physical compaction, or on when the store was opened. Owned by the Store and used on its thread. Pure.
-// Keys that were on the disk at first() are not in it: the comparison of records covers those.
+// AppliedDigests lets two members verify that applying the log had the same result on both. For some applied indexes it
+// keeps a point, which has two parts: a running sum over the record changes of the entries, and a digest of all state
+// other than the keys. Neither part depends on how the work was sliced, on the backend, on physical compaction, or on
+// when the store was opened.
+//
+// The digests do not cover keys that were already on disk at first(). The comparison of records between members covers
+// those keys. The Store owns this object and uses it on its thread. It does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -16,20 +19,25 @@ namespace whitewater::kv {
 class AppliedDigests {
  public:
   static constexpr std::uint64_t lasting_step = 256;
-  // Of the newest entries, and as many of the newest multiples of lasting_step. A point takes 16 bytes.
+  // The capacity of each of the two rings of digests. One ring covers the newest entries, and the other covers the
+  // newest indexes that are multiples of lasting_step. Each point in a ring takes 16 bytes.
   static constexpr std::size_t points_max = 4096;
 
-  // `state` is a digest of revisions, level, closure, configuration, leases, users and roles.
+  // `first` is the store's current applied index. `state` is a digest of everything but the keys, such as the
+  // revisions, the feature level, whether peers must use TLS, the configuration, leases, users and roles.
   AppliedDigests(base::Index first, std::uint64_t state) : first_(first), last_(first), at_first_{0, state} {}
-  // `effects` is the sum of the digests of what the entry has written and erased.
+  // Records the digests for the entry at `index`, which has just been applied. `effects` is the sum of the digests of
+  // the records that the entry wrote and erased.
   void on_applied(base::Index index, std::uint64_t effects, std::uint64_t state);
 
-  // The applied index at which this store began. It is kept for good.
+  // Returns the applied index at which this store was opened. The digest for that index is never dropped.
   [[nodiscard]] base::Index first() const { return first_; }
-  // The newest point that is kept long: a multiple of lasting_step, else first().
+  // Returns the newest index whose digest is kept for a long time. That is the latest applied multiple of lasting_step,
+  // or first() if first() is later.
   [[nodiscard]] base::Index lasting() const;
-  // Equal on two members if the entries (after, upto] did the same and the state at `upto` is the same. `after` may be
-  // `upto`. Nothing: one of the two points is not kept, or `after` is the later one.
+  // Returns a digest that is equal on two members if the entries in (after, upto] had the same effects on both and
+  // their state at `upto` is the same. `after` may equal `upto`. Returns nullopt if no digest is kept for one of the
+  // two indexes, or if `after` is greater than `upto`.
   [[nodiscard]] std::optional<std::uint64_t> between(base::Index after, base::Index upto) const;
 
  private:
@@ -37,11 +45,12 @@ class AppliedDigests {
     std::uint64_t sum = 0;
     std::uint64_t state = 0;
   };
-  // The newest points_max of a series.
+  // A ring buffer that keeps the newest points_max points added to it.
   class Ring {
    public:
     void add(Point point);
-    // `number` counts from 1. Null: not yet added, or dropped.
+    // Returns the `number`-th point that was added, counting from 1. Returns null if that point has not been added yet
+    // or has been overwritten.
     [[nodiscard]] const Point* find(std::uint64_t number) const;
 
    private:

@@ -7,7 +7,8 @@
 namespace whitewater::kv {
 namespace {
 
-// In the order of AuthRecord's alternatives.
+// The first byte of an encoded AuthRecord. The enumerators must be in the same order as the alternatives of that
+// variant.
 enum class AuthKind : std::uint8_t { settings = 4, user = 5, role = 6 };
 
 base::Result<AuthRecord> read_settings(base::ByteReader& reader) {

@@ -1,5 +1,6 @@
-// AuthTable: the users and roles of the store, and etcd's rules for changing them. Owned by the Store and used on its
-// thread. Pure and deterministic. It checks no password and no token, and does not decide who may do what (rights.hpp).
+// AuthTable holds the users and roles of the store, and implements etcd's rules for changing them. It does not check
+// passwords or tokens, and it does not authorize requests (see rights.hpp). The Store owns it and uses it on its
+// thread. It is deterministic and does no I/O.
 #pragma once
 
 #include <functional>
@@ -14,12 +15,14 @@
 
 namespace whitewater::kv {
 
-inline constexpr std::string_view root_name = "root";  // of the user that auth needs, and of the role with every right
-// Every member holds all users and roles in memory.
-inline constexpr std::size_t auth_names_max = 50'000;  // users and roles together
+// The name of the user that must exist while auth is enabled, and of the role that has every permission.
+inline constexpr std::string_view root_name = "root";
+// These limits exist because every member holds all users and roles in memory. auth_names_max counts users and roles
+// together.
+inline constexpr std::size_t auth_names_max = 50'000;
 inline constexpr std::size_t auth_bytes_max = 16UL << 20;
 
-// The keys from `begin` on, up to but without `end`. An empty end: no upper bound.
+// The half-open key range [begin, end). If `end` is empty, the range has no upper bound.
 struct KeySpan {
   std::string begin;
   std::string end;
@@ -29,7 +32,7 @@ struct KeySpan {
 class AuthTable {
  public:
   struct Place {
-    RecordId record;  // zero: not written yet
+    RecordId record;  // The id of the stored record, or zero if none has been written yet.
     std::size_t size_bytes = 0;
     std::uint64_t digest = 0;
   };
@@ -40,34 +43,42 @@ class AuthTable {
   struct RoleEntry {
     Role role;
     Place place;
-    std::vector<KeySpan> readable;  // in order; no two touch
+    // The key ranges that the role may read. They are sorted, and no two of them overlap or touch.
+    std::vector<KeySpan> readable;
     std::vector<KeySpan> writable;
   };
-  // Erases the old record unless it is zero, adds the bytes unless they are empty, and returns their name.
+  // A callback that replaces a record in the store. It erases the record `old` unless that id is zero, adds `bytes` as
+  // a new record unless they are empty, and returns the new record's id.
   using Replace = std::function<RecordId(RecordId old, std::string bytes)>;
 
   [[nodiscard]] const AuthSettings& settings() const { return settings_; }
   [[nodiscard]] bool is_enabled() const { return settings_.is_enabled; }
   [[nodiscard]] bool was_ever_enabled() const { return is_enabled() || !settings_.token_key.empty(); }
-  // Only in a restored store, because no backup holds that key. Enabling auth again brings one.
+  // Returns true if auth is enabled but there is no token key. This happens only in a restored store, because backups
+  // do not contain the key. Enabling auth again sets a new key.
   [[nodiscard]] bool lacks_token_key() const { return is_enabled() && settings_.token_key.empty(); }
-  // Another one after each change. The revision is not: etcd does not raise it when auth is enabled.
+  // Returns a value that differs after every change to the table. The auth revision cannot serve this purpose, because
+  // etcd does not raise it when auth is enabled.
   [[nodiscard]] RecordId version() const { return settings_place_.record; }
   [[nodiscard]] const std::map<std::string, UserEntry, std::less<>>& users() const { return users_; }
   [[nodiscard]] const std::map<std::string, RoleEntry, std::less<>>& roles() const { return roles_; }
-  // Null when there is none.
+  // These functions return null if there is no user or role with that name.
   [[nodiscard]] const User* find_user(std::string_view name) const;
   [[nodiscard]] const RoleEntry* find_role(std::string_view name) const;
 
-  // A change that is refused has no effect.
+  // Applies `change`, or returns the error for which it is rejected. A rejected change has no effect.
   [[nodiscard]] std::optional<ErrorCode> apply(const ChangeAuth& change, const Replace& replace);
-  // These two apply no rule and raise no revision, which a standby's source has done. False: there is no such user or role.
+  // write() and remove() change a record without checking etcd's rules and without raising the auth revision. A standby
+  // calls them for changes that its source cluster has already checked and counted. remove() returns false if there is
+  // no such user or role.
   void write(const AuthRecord& record, const Replace& replace);
   bool remove(const AuthRecord& record, const Replace& replace);
-  // A record of a store that is being opened. Returns what is wrong with it; null: nothing.
+  // Loads one stored record into the table while the store is being opened. Returns a description of the problem if the
+  // record is invalid, and null otherwise.
   [[nodiscard]] const char* restore(const AuthRecord& record, RecordId id);
   [[nodiscard]] std::uint32_t checksum() const;
-  // Of all records and their names. A look at a number, unlike checksum().
+  // Returns a digest of all auth records and their ids. Unlike checksum(), it is kept up to date and takes constant
+  // time.
   [[nodiscard]] std::uint64_t digest() const { return digest_; }
 
  private:
@@ -76,18 +87,20 @@ class AuthTable {
   Refusal change_user(const ChangeAuth& change, const Replace& replace);
   Refusal change_role(const ChangeAuth& change, const Replace& replace);
   void delete_role(const std::string& name, const Replace& replace);
-  // Writes a user or a role that may have grown, and raises the revision.
+  // Writes a user or role whose record may have grown, and raises the auth revision. Rejects the record if it would
+  // exceed a size limit.
   Refusal grow(const AuthRecord& record, const Replace& replace);
   void erase(Place place, const Replace& replace);
   void raise_revision(const Replace& replace);
-  // Takes the record into memory; returns where its predecessor is kept.
+  // Copies `record` into the in-memory table. Returns its Place, which still describes the previous version of the
+  // record.
   Place& enter(const AuthRecord& record);
 
   AuthSettings settings_;
   Place settings_place_;
   std::map<std::string, UserEntry, std::less<>> users_;
   std::map<std::string, RoleEntry, std::less<>> roles_;
-  std::size_t size_bytes_ = 0;  // of all records
+  std::size_t size_bytes_ = 0;  // The total encoded size of all auth records.
   std::uint64_t digest_ = 0;
 };
 

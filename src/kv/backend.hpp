@@ -1,11 +1,15 @@
-// Backend: where records are kept. The store (its user) owns one and calls it from one thread; only flushed_index() may
-// be asked from any thread. A group is written atomically with its meta record, so that data and applied index never
-// part. A backend keeps a prefix of the written groups over a crash, at least those that a flush has covered. It does
-// not interpret records and does not order them against the log: the store calls write() only for what the log holds
-// durably. Failures of the environment (I/O error, newer format) leave as base::FatalError, damage as kv::StoreDamage.
+// Backend is the interface to the storage engine that keeps the store's records. The store owns one backend and calls
+// it from a single thread. Only methods that say so, such as flushed_index(), may be called from any thread.
 //
-// A backend in which damage was found goes on as far as it can, because a single member has no other store. A write that
-// it cannot do any more throws StoreDamage, and so does every write after open_remains(). Closing it never fails.
+// Records are written in groups. Each group is written atomically with the meta record, so the data always matches the
+// applied index. After a crash the backend has a prefix of the written groups, which includes at least all flushed
+// groups. The backend does not interpret records, and does not order its writes against the Raft log. Instead, the
+// store calls write() only for entries that are durable in the log.
+//
+// Failures of the environment, such as an I/O error or a newer format, are thrown as base::FatalError. Damaged data is
+// thrown as kv::StoreDamage. A damaged backend keeps working as far as it can, because a single member has no other
+// copy of the store. A write that it can no longer do throws StoreDamage, and so does every write after open_remains().
+// Closing a backend never fails.
 #pragma once
 
 #include <cstddef>
@@ -30,90 +34,107 @@ struct RecordWrite {
   std::string_view bytes;
 };
 
-// Erases name records that exist; an id is not in both lists.
+// A batch of changes that the backend writes atomically. Every id in `erases` must belong to an existing record, and no
+// id may be in both `puts` and `erases`.
 struct WriteGroup {
-  std::span<const RecordWrite> puts;  // ascending, newer than every record so far
+  // The new records in ascending order of id. They are newer than every record written so far.
+  std::span<const RecordWrite> puts;
   std::span<const RecordId> erases;
   StoreMeta meta;
-  // A step of a compaction: it has no puts, and applies no entry. While such steps leave the meta record as it is, the
-  // backend may put their erases off until a later step.
+  // True if this group is a step of a compaction, which has no puts and applies no log entry. As long as such steps do
+  // not change the meta record, the backend may defer their erases to a later step.
   bool is_compaction = false;
 };
 
-// A group ends soon after these, so that writing it is short.
+// Soft limits on the size of a WriteGroup, which keep each write short. A group ends soon after it reaches either
+// limit.
 struct GroupLimits {
   std::size_t records = 8192;
   std::size_t bytes = 4UL << 20;
 };
 
-// How a read treats the cache of records.
+// Selects how a read uses the record cache.
 enum class Caching : std::uint8_t {
   fill,
-  no_fill,  // for a read that is longer than the cache: it would push out its own beginning
-  bypass,   // for a check of what is on the disk
+  // Does not add the records to the cache. This is for a read that is larger than the cache and would evict its own
+  // first records.
+  no_fill,
+  bypass,  // Ignores the cache, in order to check what is on disk.
 };
 
 enum class WriteMode : std::uint8_t {
-  may_refuse,   // returns false instead of waiting for background work
-  must_accept,  // waits; returns false only while the disk has no room, where waiting would not help
+  may_refuse,  // The write returns false instead of waiting for background work.
+  // The write waits for background work. It returns false only while the disk is full, because waiting would not help
+  // then.
+  must_accept,
 };
 
-// Damage was found. Or background work has failed otherwise, and the next write ends the process.
+// Describes a failure of the backend. Either damaged data was found, or background work failed for another reason. In
+// the second case, the next write terminates the process.
 struct BackendFailure {
-  std::string text;  // of damage: the StoreDamage::sentence() of the first finding
+  // The description of the failure. For damage, it is the StoreDamage::sentence() of the first finding.
+  std::string text;
   bool is_damage = false;
-  bool is_of_files = false;  // a read or a checksum has failed, which a check of the files finds too while it lasts
+  // True if a file read or a checksum failed. A check of the files also finds such damage, as long as it persists.
+  bool is_of_files = false;
 };
 
-// One file of a backend's records, for the scrub (rocksdb/table_check.hpp). It never changes.
+// Describes one immutable table file of the backend, so that the scrub can check it (rocksdb/table_check.hpp).
 struct TableFile {
   std::string path;
-  std::uint64_t number = 0;  // a later table of this store has a higher one
+  std::uint64_t number = 0;  // The file number. Newer tables of the same store have higher numbers.
   std::uint64_t size_bytes = 0;
-  std::string id;  // no other table of any store has it; empty: not known yet
+  std::string id;  // An id that is unique among the tables of all stores. It is empty if it is not known yet.
   bool operator==(const TableFile&) const = default;
 };
 
-// What a check of the files beside the tables has found.
+// The result of checking the backend's files other than its table files.
 struct FilesCheck {
-  std::optional<std::string> damage;  // a sentence; only a new store mends it
-  std::vector<std::string> mended;    // a sentence for each file that was written anew
+  // A sentence that describes the damage, if any was found. Only replacing the store repairs it.
+  std::optional<std::string> damage;
+  std::vector<std::string> mended;  // One sentence for each file that the check repaired by rewriting it.
   std::uint64_t read_bytes = 0;
 };
 
-// A backend as it was when the view was opened, for a reader that takes its time while writes, erases and flushes go
-// on. Any thread may read it. Owned by whoever opened it, and destroyed on the backend's thread before the backend.
-// Records that are erased meanwhile keep their disk space until the view is destroyed.
+// A read-only snapshot of a backend, taken when the view is opened. It lets a slow reader work while writes, erases and
+// flushes continue. Records that are erased in the meantime keep their disk space until the view is destroyed.
+//
+// Any thread may read a view. Whoever opened it owns it, and must destroy it on the backend's thread before the backend
+// is destroyed.
 class BackendView {
  public:
   virtual ~BackendView() = default;
 
   [[nodiscard]] virtual StoreMeta meta() const = 0;
-  // The records after `after` in ascending order (after RecordId{}: all), until `visit` returns false.
+  // Visits the records whose id is greater than `after` in ascending order, until `visit` returns false. Pass
+  // RecordId{} to visit all records.
   virtual void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const = 0;
-  // See Backend.
+  // Reports damage that the caller found in this view's records, like Backend::note_damage().
   virtual void note_damage(const std::string& /*sentence*/) const {}
 };
 
-// Backend::read for the store and for the reads that go on in other threads. Those have their revision held
-// (held_revisions.hpp), so that no compaction erases their records. It may outlive its backend.
+// RecordSource reads records by id, like Backend::read. Both the store and reads on other threads use it. A read on
+// another thread must hold its revision (held_revisions.hpp), so that no compaction erases its records. A RecordSource
+// may outlive its backend.
 class RecordSource {
  public:
   using Visit = std::function<void(std::size_t position, std::string_view bytes)>;
 
   virtual ~RecordSource() = default;
-  // False: the backend is closed, and not every record was visited.
+  // Calls `visit` for each record in `ids`. Returns false if the backend was closed before all of them were visited.
   [[nodiscard]] virtual bool read(std::span<const RecordId> ids, Caching caching, const Visit& visit) const = 0;
-  // See Backend. Not from within `visit`.
+  // Reports damage that the caller found in a record, like Backend::note_damage(). It must not be called from within
+  // the `visit` callback of read().
   virtual void note_damage(const std::string& /*sentence*/) const {}
-  // For the cache: a record that will be read.
+  // Adds a record to the cache because it is expected to be read.
   virtual void keep(RecordId /*id*/, std::string_view /*bytes*/) const {}
   virtual void prefetch(std::span<const RecordId> /*ids*/) const {}
-  // False if read() has to ask the backend for one of these, and so may wait for the disk.
+  // Returns true if all of `ids` are cached. Otherwise read() has to go to the backend, and may wait for the disk.
   [[nodiscard]] virtual bool are_cached(std::span<const RecordId> /*ids*/) const { return true; }
-  // The latest reads of the backend were so slow that they must have waited for the disk.
+  // Returns true if the latest reads from the backend were so slow that they must have waited for the disk.
   [[nodiscard]] virtual bool is_disk_bound() const { return false; }
-  // A small store gets a smaller cache than the memory would allow. Call it now and then.
+  // Adjusts the cache's capacity to the size of the store, so that a small store gets a smaller cache than the memory
+  // would allow. Call it periodically.
   virtual void fit_cache_to(std::uint64_t /*store_bytes*/) const {}
   [[nodiscard]] virtual std::size_t cache_bytes_max() const { return 0; }
   [[nodiscard]] virtual std::size_t cached_bytes() const { return 0; }
@@ -121,27 +142,34 @@ class RecordSource {
 
 enum class BackgroundWork : std::uint8_t { running, done, no_room };
 
-// One atomic group that is too large to be in memory, or to be written in one turn. Until finish() says `done` the
-// backend shows nothing of it, and takes no other write. After a crash it is there as a whole or not at all. Used on the
-// backend's thread. It is destroyed before the backend: after `done` or `no_room`, or because the backend closes.
+// BulkWrite writes one atomic group of records that is too large to keep in memory or to write in one turn of the event
+// loop. Until finish() returns `done`, none of the group is visible and the backend accepts no other write. After a
+// crash, either all of the group is present or none of it.
+//
+// It is used on the backend's thread, and must be destroyed before the backend. It may be destroyed only after finish()
+// has returned `done` or `no_room`, or when the backend is closing.
 class BulkWrite {
  public:
   virtual ~BulkWrite() = default;
 
-  // Ascending, and all of the revision that the group's meta record has reached.
+  // Adds a record to the group. Records must be added in ascending order, and all must belong to the current revision
+  // of the group's meta record.
   virtual void add(RecordWrite put) = 0;
-  // After the last add(); call it again while it says `running`. After `no_room` nothing has changed.
+  // Commits the group. Call it after the last add(), and call it again as long as it returns `running`. If it returns
+  // `no_room`, the backend is unchanged.
   [[nodiscard]] virtual BackgroundWork finish() = 0;
 };
 
-// A group that a thread of the backend writes. Reads may find its records before meta() tells of them. Until finish() the
-// backend takes no other write, no flush and no new view. Used on the backend's thread. Destroying it waits for the write.
+// A handle for a group of records that a background thread is writing. Reads may find these records before
+// Backend::meta() reflects them. Until finish() is called, the backend accepts no other write, no flush and no new
+// view. The handle is used on the backend's thread, and its destructor waits for the write.
 class BackgroundWrite {
  public:
   virtual ~BackgroundWrite() = default;
 
   [[nodiscard]] virtual bool is_running() const = 0;
-  // Waits for the write, which itself waits for nothing. False: refused, as by write().
+  // Waits for the write to end. The write itself never waits for background work. Returns false if it was refused, as
+  // Backend::write() does.
   [[nodiscard]] virtual bool finish() = 0;
 };
 
@@ -149,66 +177,80 @@ class Backend {
  public:
   virtual ~Backend() = default;
 
-  // The meta record of the last group written (at open: of the last that survived).
+  // Returns the meta record of the last group that was written. Right after opening, that is the last group that
+  // survived on disk.
   [[nodiscard]] virtual StoreMeta meta() const = 0;
-  // True when nothing was ever written: no record and no meta record.
+  // Returns true if neither a record nor a meta record has ever been written.
   [[nodiscard]] virtual bool is_empty() const = 0;
   [[nodiscard]] virtual std::unique_ptr<BackendView> open_view() const = 0;
-  // For frequent reads that end in a moment, on one thread at a time. It causes no background work, but holds write buffers
-  // and files while it lives.
+  // Opens a view for short, frequent reads. Only one thread at a time may use it. The view causes no background work,
+  // but it pins write buffers and files as long as it exists.
   [[nodiscard]] virtual std::unique_ptr<BackendView> open_brief_view() const { return open_view(); }
-  // What can still be read of all that was written, flushed or not. It ends the backend's writes and its background work
-  // for good, and is destroyed like a view. Null: the meta record is not known.
+  // Opens a reader for whatever can still be read from a damaged backend, including unflushed writes. This permanently
+  // stops the backend's writes and background work. The result must be destroyed under the same rules as a BackendView.
+  // Returns null if the meta record is not known.
   [[nodiscard]] virtual std::unique_ptr<Remains> open_remains() = 0;
-  // Every record in ascending order.
+  // Visits every record in ascending order of id.
   virtual void for_each(const std::function<void(RecordId, std::string_view)>& visit) const = 0;
-  // The records after `after` in ascending order, until `visit` returns false.
+  // Visits the records whose id is greater than `after` in ascending order, until `visit` returns false.
   virtual void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const = 0;
-  // The bytes of every id in `ids`, each of which must exist; visited once each with its position, in any order.
+  // Calls `visit` once for each id in `ids`, with its position in `ids` and the record's bytes. The calls may come in
+  // any order. Every record must exist.
   virtual void read(std::span<const RecordId> ids,
                     const std::function<void(std::size_t, std::string_view)>& visit) const = 0;
-  // Those of `ids` that exist, in the order of `ids`.
+  // Visits the records in `ids` in the given order, and skips those that do not exist.
   virtual void read_present(std::span<const RecordId> ids, const RecordSource::Visit& visit) const;
-  // Null: this backend keeps no image of the index.
+  // Returns the file in which the key index is saved, or null if this backend keeps no such image.
   [[nodiscard]] virtual ImageFile* image_file() { return nullptr; }
-  // Unless it is overridden: read() itself, which serves this thread alone and only while the backend lives.
+  // Returns an object for reading records by id. The default implementation forwards to read(), so it works only on the
+  // backend's thread and only while the backend exists.
   [[nodiscard]] virtual std::shared_ptr<const RecordSource> records() const;
-  // False: refused, nothing changed, try again later.
+  // Writes `group` atomically. Returns false if the write was refused. Nothing has changed in that case, and the caller
+  // should retry later.
   [[nodiscard]] virtual bool write(const WriteGroup& group, WriteMode mode) = 0;
-  // write() with `may_refuse` on another thread. What the group points to outlives the result. Null: there is no such thread.
+  // Starts a write() in `may_refuse` mode on a background thread. The data that `group` points to must outlive the
+  // returned handle. Returns null if the backend has no such thread.
   [[nodiscard]] virtual std::unique_ptr<BackgroundWrite> begin_write(const WriteGroup& /*group*/) { return nullptr; }
-  // Begins a group of one new revision. `erases` ascend. Null while the disk has no room.
+  // Starts a bulk write of a group that holds exactly one new revision. `erases` must be in ascending order. Returns
+  // null while the disk is full.
   [[nodiscard]] virtual std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) = 0;
 
-  // Writes records without a meta record: for a snapshot that is still arriving (kv/snapshot.hpp). Only before the
-  // first write(), which turns the records into a store. A backend that is opened again before that is refused as
-  // damaged.
+  // Writes records without a meta record, for a snapshot that is still being received (kv/snapshot.hpp). It may be
+  // called only before the first write(), which turns the records into a valid store. If the backend is reopened before
+  // that write(), it is rejected as damaged.
   [[nodiscard]] virtual bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) = 0;
 
-  // Starts to make everything written so far durable; flushed_index() tells when it is. False: background work lags or
-  // the disk has no room, and the flush is put off until after the next write. If there will be none, call again.
+  // Starts a flush of everything written so far. flushed_index() shows when the data is durable. Returns false if
+  // background work lags or the disk is full. The flush is then deferred until after the next write, so call this again
+  // if no write will follow.
   virtual bool flush_async() = 0;
-  // Returns when it is durable, or when the disk has no room for it: flushed_index() tells.
+  // Flushes everything written so far, and blocks until it is durable or the disk turns out to be full. Check
+  // flushed_index() to see which of the two happened.
   virtual void flush() = 0;
-  // meta().applied of the last group known to be durable: the log may be released up to here. Any thread.
+  // Returns the applied index of the last group that is known to be durable. The Raft log may be released up to this
+  // index. Any thread may call this.
   [[nodiscard]] virtual Index flushed_index() const = 0;
-  // Taken on disk and in write buffers, garbage included.
+  // Returns the space that the backend uses on disk and in write buffers, including garbage.
   [[nodiscard]] virtual std::uint64_t size_bytes() const = 0;
-  // Starts to give the space of erased records back to the file system, unless that is running already.
+  // Starts returning the space of erased records to the file system. Does nothing if a defragmentation is already
+  // running.
   virtual void start_defragmentation() {}
-  // Of the last start.
+  // Returns the state of the most recently started defragmentation.
   [[nodiscard]] virtual BackgroundWork defragmentation() { return BackgroundWork::done; }
-  // Any thread.
+  // Returns the damage or background error that the backend has recorded, if any. Any thread may call this.
   [[nodiscard]] virtual std::optional<BackendFailure> failure() const = 0;
-  // For those who find damage in what the backend has given them: failure() says so from now on. Any thread.
+  // Records damage that the caller found in data from this backend. failure() reports it from then on. Any thread may
+  // call this.
   virtual void note_damage(const std::string& sentence) const = 0;
-  // After all files have read back whole: forgets damage that is_of_files. False: a failure stays, for example because the
-  // backend has given up its writes. It then has to be opened anew.
+  // Clears recorded damage that has `is_of_files` set. Call it after all files have been read back intact. Returns
+  // false if a failure remains, for example because the backend has stopped accepting writes. The backend must then be
+  // reopened.
   [[nodiscard]] virtual bool forget_damage() { return !failure(); }
-  // By their numbers. Does not wait for the disk.
+  // Returns the table files, sorted by number. It does not wait for the disk.
   [[nodiscard]] virtual std::vector<TableFile> tables() const { return {}; }
-  // A check of the other files, to be called on any thread and as often as needed. It waits for the disk. Once the backend
-  // is closed it finds nothing. It does not note what it finds.
+  // Returns a function that checks the backend's files other than the tables. That function waits for the disk, and may
+  // be called on any thread and any number of times. It does not record its findings in failure(). Once the backend is
+  // closed, it finds nothing.
   [[nodiscard]] virtual std::function<FilesCheck()> files_check() const;
 };
 

@@ -12,8 +12,10 @@ namespace {
 
 using Refusal = std::optional<ErrorCode>;
 
-// Keys that deletions of one branch cover. Ranges are kept disjoint, so that a look-up needs one of them. A range that
-// ends at or before its begin covers nothing. That includes "\0", the from-key range: etcd does not see it here either.
+// The set of keys that the deletions in one branch of a transaction cover. The ranges are kept disjoint, so a lookup
+// has to examine only one range. A range whose end is not greater than its begin covers nothing. That includes a
+// range_end of "\0", which normally means "all keys from here on", because etcd's check for duplicate keys ignores it
+// too.
 class DeletedKeys {
  public:
   void add(const DeleteRangeRequest& request) {
@@ -55,7 +57,7 @@ class DeletedKeys {
   std::map<std::string_view, std::string_view> ranges_;
 };
 
-// What a branch writes, nested transactions included.
+// The keys that one branch of a transaction puts and deletes, including those of its nested transactions.
 struct Writes {
   std::set<std::string_view> puts;
   DeletedKeys deletes;
@@ -63,8 +65,9 @@ struct Writes {
 
 Refusal collect_writes(const std::vector<RequestOp>& ops, Writes& out);
 
-// Adds what one nested transaction may write. A key may be put in both of its branches, because only one of them runs.
-// A key that anything before the nested transaction has put or deleted is a duplicate in either branch.
+// Adds the keys that the nested transaction `txn` may write to `out`. Both of its branches may put the same key,
+// because only one of them runs. Returns duplicate_key if either branch puts a key that `out` already has as put or
+// deleted.
 Refusal collect_nested(const TxnRequest& txn, Writes& out) {
   Writes nested;
   Writes other;
@@ -86,8 +89,10 @@ Refusal collect_nested(const TxnRequest& txn, Writes& out) {
   return std::nullopt;
 }
 
-// etcd's order: this level's deletions, then nested transactions one by one (each against the deletions of this level
-// and of those before it), then this level's puts against everything.
+// Collects the keys that `ops` write into `out`, and checks for duplicate keys in the same order as etcd:
+// 1. It collects the deletions of this level.
+// 2. It checks each nested transaction against those deletions and against the earlier nested transactions.
+// 3. It checks the puts of this level against everything collected.
 Refusal collect_writes(const std::vector<RequestOp>& ops, Writes& out) {
   for (const auto& request : ops) {
     if (const auto* erase = std::get_if<DeleteRangeRequest>(&request.op)) out.deletes.add(*erase);
@@ -113,7 +118,7 @@ Refusal check_operation(const RequestOp& request, std::size_t operations_max, st
   if (const auto* put = std::get_if<PutRequest>(&request.op)) return check_request(*put);
   if (const auto* erase = std::get_if<DeleteRangeRequest>(&request.op)) return check_request(*erase);
   if (const auto* txn = std::get_if<TxnRequest>(&request.op)) return check_operations(*txn, operations_max, depth + 1);
-  return ErrorCode::key_not_found;  // etcd's answer to an empty operation
+  return ErrorCode::key_not_found;  // etcd returns this error for an empty operation.
 }
 
 Refusal check_operations(const TxnRequest& txn, std::size_t operations_max, std::size_t depth) {

@@ -1,6 +1,6 @@
-// What can be said of a request without looking at the store: etcd's refusals before it proposes, in etcd's order, so
-// that the first error reported is the same. Pure; called by the API layer for every request. Does not look at
-// revisions or leases: those errors come from the store.
+// These functions validate a request without looking at the store. They make the checks that etcd makes before it
+// proposes a request, in the same order, so that the first error is the same as etcd's. The API layer calls them for
+// every request, and they have no side effects. Errors about revisions or leases come from the store instead.
 #pragma once
 
 #include <cstddef>
@@ -10,28 +10,32 @@
 
 namespace whitewater::kv {
 
-// etcd's --max-txn-ops: bounds each of a transaction's three lists; a nested transaction gets what its parent's longest
-// list leaves over.
+// The equivalent of etcd's --max-txn-ops. It limits each of a transaction's three lists (compare, success and failure).
+// The limit for a nested transaction is its parent's limit minus the length of the parent's longest list.
 inline constexpr std::size_t txn_operations_max = 128;
 
-// Nothing, or why the request is refused.
+// Each overload returns the error with which the request must be rejected, or nullopt if the request is valid.
 [[nodiscard]] std::optional<ErrorCode> check_request(const RangeRequest& request);
 [[nodiscard]] std::optional<ErrorCode> check_request(const PutRequest& request);
 [[nodiscard]] std::optional<ErrorCode> check_request(const DeleteRangeRequest& request);
-// The first failing operation in order, nested ones included; duplicate keys only when nothing else is wrong.
+// Returns the error of the first invalid operation, including nested operations. Duplicate keys are reported only if
+// nothing else is wrong.
 [[nodiscard]] std::optional<ErrorCode> check_request(const TxnRequest& request,
                                                      std::size_t operations_max = txn_operations_max);
-// Never refused: etcd judges a compaction's revision when it is applied.
+// Always accepts the request, because etcd checks a compaction's revision only when it is applied.
 [[nodiscard]] std::optional<ErrorCode> check_request(const CompactionRequest& request);
-// Lease commands come from the members themselves, which have checked them.
+// Checks a put, delete or transaction, and accepts every other command. Lease commands need no check here, because the
+// members create and check them.
 [[nodiscard]] std::optional<ErrorCode> check_request(const Command& command);
 
-// True when neither branch writes, at any level: answered by Store::begin_read instead of through the log.
+// Returns true if neither branch writes, at any nesting level. Such a transaction is served by Store::begin_read and
+// does not go through the log.
 [[nodiscard]] bool is_read_only(const TxnRequest& request);
-// True when some branch puts a key, at any level.
+// Returns true if either branch puts a key, at any nesting level.
 [[nodiscard]] bool has_puts(const TxnRequest& request);
-// A read-only transaction whose every range asks for a serializable read, and that has one: served without a quorum. A
-// transaction of compares alone did not ask for a stale answer and gets a linearizable one.
+// Returns true if the transaction is read-only, has at least one range, and all its ranges ask for a serializable read.
+// Such a transaction is served without a quorum. A transaction that has only compares has not asked for a stale
+// response, so it is served linearizably.
 [[nodiscard]] bool is_serializable(const TxnRequest& request);
 
 }  // namespace whitewater::kv

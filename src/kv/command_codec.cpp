@@ -30,14 +30,15 @@ enum class Kind : std::uint8_t {
   change_quota = 14,
   standby = 15
 };
-// The first format that knows the kind: each command has exactly one encoding.
+// Returns the oldest format that supports `kind`. A command is always written in that format, so it has exactly one
+// encoding.
 std::uint8_t format_of(Kind kind) {
   if (kind == Kind::standby) return row_of(base::Feature::standby).command_format;
   if (kind == Kind::change_quota) return row_of(base::Feature::quotas).command_format;
   if (kind == Kind::close_peers) return 3;
   return kind >= Kind::raise_level ? row_of(base::Feature::leases).command_format : base::no_feature.command_format;
 }
-// The variant's order is Kind's, but the actor is no command.
+// The alternatives of Command are in the same order as Kind, except that Kind::actor is not a command and is skipped.
 Kind kind_of(const Command& command) {
   const std::size_t number = command.index() + 1;
   return static_cast<Kind>(number < static_cast<std::size_t>(Kind::actor) ? number : number + 1);
@@ -49,7 +50,8 @@ std::uint8_t format_of(const Command& command) {
 }
 enum class OpKind : std::uint8_t { range = 1, put = 2, delete_range = 3, txn = 4 };
 
-// A flag says that a field is true or, where it has a value, that it follows.
+// In the following flag sets, the bit for a boolean field holds the field's value. The bit for any other field means
+// that the field is present in the encoding.
 struct PutFlag {
   enum : std::uint8_t { prev_kv = 1, ignore_value = 2, ignore_lease = 4, lease = 8, all = 15 };
 };
@@ -76,7 +78,8 @@ struct CompareFlag {
   enum : std::uint8_t { range_end = 1, number = 2, value = 4, all = 7 };
 };
 
-// etcd does not refuse an undeclared compare result or target; all such numbers mean the same (txn.cpp).
+// The byte that encodes any enum value outside the declared range. etcd accepts such values for a compare's result and
+// target, and they all behave the same (txn.cpp).
 constexpr std::uint8_t undeclared = 0xff;
 
 template <class Enum>
@@ -162,7 +165,8 @@ void encode(ByteWriter& writer, const std::vector<RequestOp>& ops, std::size_t d
   writer.u16(static_cast<std::uint16_t>(ops.size()));
   for (const auto& request : ops) {
     WW_ASSERT(!std::holds_alternative<std::monostate>(request.op));
-    writer.u8(static_cast<std::uint8_t>(request.op.index()));  // the variant's order is OpKind's
+    // The alternatives of the variant are in the same order as OpKind.
+    writer.u8(static_cast<std::uint8_t>(request.op.index()));
     if (const auto* range = std::get_if<RangeRequest>(&request.op)) encode(writer, *range);
     if (const auto* put = std::get_if<PutRequest>(&request.op)) encode(writer, *put);
     if (const auto* erase = std::get_if<DeleteRangeRequest>(&request.op)) encode(writer, *erase);
@@ -206,7 +210,8 @@ void encode(ByteWriter& writer, const ChangeAuth& change) {
   writer.blob(change.permission.range_end);
 }
 
-// Enough for a transaction on single keys, so that its values are not copied again while the command grows.
+// Estimates the encoded size of `txn` for reserving the buffer. The estimate is enough for a transaction on single
+// keys, so its values are not copied again by a reallocation.
 std::size_t usual_size_bytes(const TxnRequest& txn) {
   constexpr std::size_t numbers_bytes = 24;
   std::size_t bytes = 0;
@@ -222,7 +227,8 @@ std::size_t usual_size_bytes(const TxnRequest& txn) {
   return bytes;
 }
 
-// Reads a command. The first thing that is wrong is kept; the reader's own failures are malformed.
+// Decodes one command, and reports the first error that it finds. A failure of the underlying ByteReader is reported as
+// Errc::malformed.
 class Decoder {
  public:
   explicit Decoder(std::string_view bytes) : reader_(bytes) {}
@@ -296,7 +302,8 @@ class Decoder {
   [[nodiscard]] bool is_good() const { return reader_.ok() && !is_failed_; }
   std::string text() { return std::string(reader_.blob(command_bytes_max)); }
   std::int64_t number() { return i64(reader_); }
-  // Flags outside `all` belong to a format that this version does not know.
+  // Returns `value`, and fails the decoding if it has bits outside `all`. Such bits belong to a format that this
+  // version does not know.
   template <class T>
   T flags(T value, unsigned all) {
     if ((value & ~all) != 0) fail(Errc::malformed);
@@ -376,7 +383,7 @@ class Decoder {
     return out;
   }
 
-  // Lists grow element by element, so that a false count allocates nothing beyond what the input holds.
+  // The vector is not reserved from the encoded count, so a bogus count cannot allocate more than the input contains.
   std::vector<RequestOp> ops(std::size_t depth) {
     std::vector<RequestOp> out;
     const std::size_t count = reader_.u16();
@@ -542,7 +549,8 @@ std::string_view first_key_of(std::string_view bytes) {
   (void)reader.u8();
   const auto kind = static_cast<Kind>(reader.u8());
   if (kind != Kind::put && (kind != Kind::txn || reader.u16() == 0)) return {};
-  (void)reader.bytes(kind == Kind::put ? 1 : 3);  // the flags; of a compare also its result and its target
+  // Skip the flags byte. For a compare, also skip its result and target bytes.
+  (void)reader.bytes(kind == Kind::put ? 1 : 3);
   return reader.blob(key_bytes_max);
 }
 

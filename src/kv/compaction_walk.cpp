@@ -77,7 +77,7 @@ CompactionWalk::Step CompactionWalk::erase(Backend& backend, std::size_t records
     ids.insert(ids.end(), taken.begin(), taken.end());
   }
   WW_ASSERT_MSG(ids.size() == std::min(records_max, gathered_count_), "no gathered record is lost");
-  std::ranges::sort(ids);  // a write buffer takes neighbours faster
+  std::ranges::sort(ids);  // RocksDB's write buffer inserts adjacent ids faster.
   const bool is_last = !has_more_keys_ && ids.size() == gathered_count_;
   StoreMeta meta = backend.meta();
   if (is_last) meta.compaction_finished = compacted_;

@@ -1,9 +1,10 @@
-// CompactionWalk: one pass over the keys that removes what a compaction made obsolete, in bounded steps between which
-// the store goes on. Owned by the Store, on its thread. It looks at every key, so that nothing has to be kept per
-// record until the record becomes obsolete. After a crash the pass starts again and finds only what is left.
+// CompactionWalk makes one pass over all keys and removes the records that a compaction has made obsolete. It works in
+// bounded steps, and the store keeps running between them. Because it visits every key, the store needs no bookkeeping
+// for a record until that record is obsolete. After a crash the pass starts over and finds only the remaining records.
+// The Store owns the walk and uses it on its thread.
 //
-// The index forgets many records first. The backend then erases them in the order of history, which is that of its files.
-// Erases in the order of the keys would have it rewrite every file again and again.
+// The walk first drops a large batch of records from the index. It then erases them from the backend in revision order,
+// which is the order of the backend's files. Erasing in key order would make the backend rewrite every file many times.
 #pragma once
 
 #include <bitset>
@@ -18,16 +19,18 @@ namespace whitewater::kv {
 
 class CompactionWalk {
  public:
-  // Keys looked at for each record that may be removed in a step: a step without finds is bounded too.
+  // A step visits at most this many keys for each record that it may remove. This also bounds a step that finds nothing
+  // to remove.
   static constexpr std::size_t keys_per_record = 8;
 
   enum class Step : std::uint8_t {
-    more,      // call again
-    busy,      // the backend refused; nothing happened, call again later
-    finished,  // and the backend knows
+    more,      // Work remains, so call step() again.
+    busy,      // The backend refused the write and nothing was erased. Retry later.
+    finished,  // The pass is complete, and the backend's meta record says so.
   };
 
-  // `may_be_erased`: the index comes from an image, and an earlier run may have erased some of the obsolete records.
+  // Set `may_be_erased` if the index was loaded from a saved image. An earlier run of the process may then have erased
+  // some of the obsolete records that the index still lists.
   explicit CompactionWalk(Revision compacted, bool may_be_erased = false)
       : compacted_(compacted), may_be_erased_(may_be_erased) {}
   Step step(KeyIndex& index, Backend& backend, std::size_t records_max);
@@ -36,11 +39,12 @@ class CompactionWalk {
  private:
   static constexpr Revision period_revisions = 1024;
 
-  // Records of neighbouring revisions. Those of one key are in ascending order, so a crash leaves no gap in a history.
-  // While each is the first of its revision, it takes one bit.
+  // The obsolete records of `period_revisions` consecutive revisions. The records of each key are in ascending order,
+  // so a crash during erasing leaves no gap in a key's history. As long as every record is the first of its revision,
+  // each is stored as one bit in `firsts`.
   struct Period {
     std::bitset<period_revisions> firsts;
-    std::vector<RecordId> ids;  // in place of `firsts`
+    std::vector<RecordId> ids;  // The explicit list of records. Once it is non-empty, `firsts` is no longer used.
     std::size_t erased_count = 0;
 
     void list_firsts(Revision number);
@@ -53,13 +57,14 @@ class CompactionWalk {
 
   Revision compacted_;
   bool may_be_erased_;
-  std::string cursor_;  // the key to go on from
+  std::string cursor_;  // The key at which the next step resumes.
   bool has_more_keys_ = true;
-  std::map<Revision, Period> gathered_;  // what only the backend still has
+  // The records that were dropped from the index but are not yet erased from the backend.
+  std::map<Revision, Period> gathered_;
   std::size_t gathered_count_ = 0;
   std::size_t gathered_bytes_ = 0;
   std::size_t gathered_bytes_max_ = 0;
-  bool is_erasing_ = false;  // until nothing is gathered
+  bool is_erasing_ = false;  // True while the steps erase the gathered records, until none is left.
 };
 
 }  // namespace whitewater::kv

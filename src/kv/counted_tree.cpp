@@ -15,7 +15,7 @@ struct CountedTree::Node {
 
 struct CountedTree::Leaf : Node {
   Leaf() : Node(true) {}
-  std::uint64_t alive = 0;  // bit i: entries[i] is alive
+  std::uint64_t alive = 0;  // Bit i is set if entries[i] is alive (not deleted).
   Leaf* previous = nullptr;
   Leaf* next = nullptr;
   std::array<IndexEntry*, fanout> entries{};
@@ -24,8 +24,9 @@ struct CountedTree::Leaf : Node {
 struct CountedTree::Inner : Node {
   Inner() : Node(false) {}
   std::array<Node*, fanout> child{};
-  std::array<const IndexEntry*, fanout> first{};  // the smallest entry below the child: the separator
-  std::array<std::uint32_t, fanout> alive{};      // below the child
+  // The smallest entry in each child's subtree, which serves as the separator key.
+  std::array<const IndexEntry*, fanout> first{};
+  std::array<std::uint32_t, fanout> alive{};  // The number of alive entries in each child's subtree.
   std::array<std::uint32_t, fanout> total{};
 };
 
@@ -36,8 +37,9 @@ using Inner = CountedTree::Inner;
 using Node = CountedTree::Node;
 
 constexpr unsigned fanout = CountedTree::fanout;
-constexpr unsigned sparse_below = fanout / 4;    // a node with fewer looks for a neighbour to merge with
-constexpr unsigned merged_max = fanout * 3 / 4;  // leaves room, so that the next insert does not split again
+constexpr unsigned sparse_below = fanout / 4;  // A node with fewer elements than this tries to merge with a neighbour.
+// Two nodes merge only if the result has at most this many elements, so that the next insert does not split it again.
+constexpr unsigned merged_max = fanout * 3 / 4;
 
 std::uint64_t low_bits(unsigned n) { return n >= 64 ? ~0ULL : (1ULL << n) - 1; }
 
@@ -69,7 +71,8 @@ void prefetch_leaf(const Leaf* leaf) {
     __builtin_prefetch(reinterpret_cast<const char*>(leaf) + at);
 }
 
-// The child that holds `key`, if any does: the last whose first entry is not greater, else the first child.
+// Returns the position of the child whose subtree would contain `key`. That is the last child whose first entry is not
+// greater than `key`, or the first child if there is none.
 unsigned child_position(const Inner& inner, std::string_view key) {
   unsigned low = 1;
   unsigned high = inner.count;
@@ -89,7 +92,7 @@ unsigned leaf_position(const Leaf& leaf, std::string_view key) {
   unsigned high = leaf.count;
   while (low < high) {
     const unsigned middle = (low + high) / 2;
-    // Each step waits for the memory. Both entries that the next step may compare are fetched meanwhile.
+    // Each step of the search may miss the CPU cache, so prefetch both entries that the next step might compare.
     leaf.entries[(low + middle) / 2]->prefetch();
     leaf.entries[std::min((middle + 1 + high) / 2, high - 1)]->prefetch();
     if (leaf.entries[middle]->key() < key) {
@@ -109,7 +112,7 @@ template <class T>
 void close_gap(std::array<T, fanout>& array, unsigned count, unsigned position) {
   std::move(array.begin() + position + 1, array.begin() + count, array.begin() + position);
 }
-// Appends from[begin, end) to `to`, which holds `count`.
+// Appends from[begin, end) to `to`, which already holds `count` elements.
 template <class T>
 void append(std::array<T, fanout>& to, unsigned count, const std::array<T, fanout>& from, unsigned begin,
             unsigned end) {
@@ -143,7 +146,7 @@ void remove_child(Inner& inner, unsigned position) {
   --inner.count;
 }
 
-// Moves [begin, count) of `from` behind what `to` holds.
+// Moves the entries of `from` from position `begin` onward to the end of `to`.
 void move_tail(Leaf& from, unsigned begin, Leaf& to) {
   const unsigned moved = from.count - begin;
   append(to.entries, to.count, from.entries, begin, from.count);
@@ -172,7 +175,7 @@ void unlink(Leaf* leaf) {
   if (leaf->next != nullptr) leaf->next->previous = leaf->previous;
 }
 
-// Frees the node alone; its children or entries have moved elsewhere.
+// Frees only the node itself. Its children or entries must have been moved elsewhere.
 void free_node(Node* node) {
   if (node->is_leaf) {
     unlink(as_leaf(node));
@@ -264,7 +267,8 @@ void CountedTree::Cursor::settle() {
   }
 }
 
-// Entries lie in the order in which they were made, so a walk in key order would wait for the memory at each of them.
+// Prefetches an entry some positions ahead of the cursor. Entries lie in memory in allocation order, so a walk in key
+// order would otherwise miss the CPU cache at every entry.
 void CountedTree::Cursor::prefetch() const {
   constexpr unsigned distance = 12;
   const Leaf* leaf = leaf_;
@@ -311,8 +315,8 @@ void CountedTree::add_counts(const Path& path, int alive, int total) {
   }
 }
 
-// Splits the full node at `level` and leaves `path` at the same place. Returns the node's level, one more when the root
-// grew.
+// Splits the full node at `level`, and updates `path` so that it still leads to the same position. Returns the node's
+// new level, which is `level` + 1 if the tree got a new root.
 unsigned CountedTree::split(Path& path, unsigned level) {
   if (level == 0) {
     auto* root = new Inner;
@@ -378,8 +382,8 @@ IndexEntry* CountedTree::insert(Path& path, std::string_view key) {
   IndexEntry* entry = IndexEntry::make(key);
   leaf.entries[position] = entry;
   add_counts(path, 0, 1);
-  // A new smallest entry of a leaf is the separator in its parent, and further up as long as the path takes the first
-  // child.
+  // If the new entry is the smallest in its leaf, it becomes the separator in the parent. The same holds for each
+  // further ancestor, as long as the path goes through the first child.
   for (unsigned level = path.depth; level > 0 && path.position[level] == 0; --level) {
     as_inner(path.node[level - 1])->first[path.position[level - 1]] = entry;
   }
@@ -408,7 +412,8 @@ void CountedTree::erase(Path& path) {
   shrink(path);
 }
 
-// After a removal: drops empty nodes, merges sparse ones, renews separators, lowers the root.
+// Rebalances the tree along `path` after a removal. It frees empty nodes, merges sparse ones, updates separators, and
+// removes a root that has only one child.
 void CountedTree::shrink(Path& path) {
   for (unsigned level = path.depth; level > 0; --level) {
     Node* node = path.node[level];

@@ -1,10 +1,10 @@
-// CountedTree: an ordered set of IndexEntry in a B+-tree whose inner nodes know how many entries, and how many alive
-// ones, lie below each child, so that the rank of a key costs one descent. Owned by KeyIndex; single-threaded,
-// deterministic. Does not know revisions or histories.
+// CountedTree is a B+-tree that holds IndexEntry objects in key order. For each child, an inner node stores how many
+// entries its subtree has, and how many of them are alive (not deleted). The rank of a key therefore costs one descent.
+// The tree knows nothing about revisions or histories. KeyIndex owns it, and it is single-threaded and deterministic.
 //
-// Leaves hold up to 64 entries and one bit each for "alive"; a rank inside a leaf is a population count and touches no
-// entry. Keys that arrive in order fill their leaves completely (a split at the right edge moves nothing). Leaves and
-// inner nodes that fall below a quarter are merged with a neighbour when the two fit.
+// A leaf holds up to 64 entries and one "alive" bit for each, so a rank within a leaf is a population count and reads
+// no entry. Keys that are inserted in ascending order fill their leaves completely, because a split at the right edge
+// moves nothing. A node that is less than a quarter full is merged with a neighbour if the two fit into one node.
 #pragma once
 
 #include <array>
@@ -20,7 +20,8 @@ namespace whitewater::kv {
 class CountedTree {
  public:
   static constexpr unsigned fanout = 64;
-  // 64 entries a leaf and at least two children a node hold more keys than memory does.
+  // The maximum depth of the tree. With 64 entries per leaf and at least two children per node, this depth allows more
+  // keys than fit in memory.
   static constexpr unsigned depth_max = 40;
 
   struct Node;
@@ -32,14 +33,15 @@ class CountedTree {
     std::size_t total = 0;
   };
 
-  // The way from the root to a place in a leaf: where a key is or would be. Good until the next change by another Path.
+  // The path from the root to the position in a leaf where a key is or would be inserted. It becomes invalid when the
+  // tree is changed through another Path.
   struct Path {
     std::array<Node*, depth_max> node{};
     std::array<unsigned, depth_max> position{};
-    unsigned depth = 0;  // index of the leaf
+    unsigned depth = 0;  // The index of the leaf in `node` and `position`.
   };
 
-  // Walks entries in order; good until the next change of the tree.
+  // Iterates over the entries in key order. Any change to the tree invalidates the cursor.
   class Cursor {
    public:
     Cursor(const Leaf* leaf, unsigned position) : leaf_(leaf), position_(position) { settle(); }
@@ -58,7 +60,8 @@ class CountedTree {
     unsigned position_;
   };
 
-  // Fills an empty tree from the bottom up, with full leaves. The tree is whole once the builder is gone.
+  // Bulk-loads an empty tree from the bottom up, with full leaves. The tree is valid only after the builder has been
+  // destroyed.
   class Builder {
    public:
     explicit Builder(CountedTree& tree);
@@ -66,7 +69,8 @@ class CountedTree {
     Builder(const Builder&) = delete;
     Builder& operator=(const Builder&) = delete;
 
-    // `key` is greater than all before it, whose entries have their records.
+    // Appends an entry for `key`, which must be greater than all keys appended before. The caller must already have
+    // added the records of all earlier entries.
     IndexEntry* append(std::string_view key);
 
    private:
@@ -80,23 +84,24 @@ class CountedTree {
   CountedTree& operator=(const CountedTree&) = delete;
 
   [[nodiscard]] Path locate(std::string_view key) const;
-  // The entry at `path` when it has the key.
+  // Returns the entry at `path` if its key is `key`, and null otherwise.
   [[nodiscard]] static IndexEntry* entry_at(const Path& path, std::string_view key);
   [[nodiscard]] IndexEntry* find(std::string_view key) const { return entry_at(locate(key), key); }
 
-  // Adds a dead entry at `path` == locate(key), where the key is not; `path` then leads to it.
+  // Inserts an entry for `key`, which must not be in the tree yet. The new entry is not alive. `path` must be the
+  // result of locate(key), and leads to the new entry afterwards.
   IndexEntry* insert(Path& path, std::string_view key);
   void set_alive(const Path& path, bool alive);
-  // Frees the entry at `path`.
+  // Removes the entry at `path` from the tree and frees it.
   void erase(Path& path);
 
-  // How many entries sort before `key`.
+  // Returns the number of entries that sort before `key`.
   [[nodiscard]] Rank rank(std::string_view key) const;
   [[nodiscard]] Rank size() const;
   [[nodiscard]] Cursor lower_bound(std::string_view key) const;
   [[nodiscard]] Cursor begin() const;
 
-  // Order, counts, depth and links; aborts when one is broken.
+  // Checks the tree's key order, counts, depth and leaf links, and aborts if any of them is wrong.
   void check_basic() const;
 
  private:

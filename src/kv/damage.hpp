@@ -1,7 +1,8 @@
-// StoreDamage: what was written to a store cannot be read back, or makes no sense. Thrown on any thread by whoever finds
-// it, after Store::failure() has been told. A member that has peers catches it and mends the store; one that is alone
-// goes on with what it can read. Uncaught, it ends the process with exit code `corrupt`. An error of a write and a lack of
-// memory or descriptors are no damage.
+// StoreDamage is thrown when data that was written to a store cannot be read back or is inconsistent. The code that
+// finds the damage first records it for Store::failure(), and then throws, on any thread. A member that has peers
+// catches the exception and repairs the store. A single member continues with what it can still read. If the exception
+// is not caught, the process exits with the code `corrupt`. A failed write, or a lack of memory or file descriptors,
+// does not count as damage.
 #pragma once
 
 #include <string>
@@ -17,7 +18,8 @@ class StoreDamage : public base::FatalError {
       : FatalError(base::ExitCode::corrupt, "store: " + sentence + ". " + base::replace_disk_advice),
         sentence_(sentence) {}
 
-  // What is damaged and where, with the file if that is known. It has no advice and no full stop.
+  // Returns a description of what is damaged and where, including the file if it is known. The text contains no advice
+  // and has no final full stop.
   [[nodiscard]] const std::string& sentence() const { return sentence_; }
 
  private:

@@ -1,4 +1,5 @@
-// The member id that a standby's fence names: the standby's cluster id, with the number of its attempt in the low bits. Pure.
+// A standby fences its source cluster by raising an alarm there. The member id in that alarm is the standby's cluster
+// id, with the number of the fencing attempt in the low bits. This file defines those bits.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +8,8 @@ namespace whitewater::kv {
 
 inline constexpr std::uint32_t fence_attempt_mask = (1U << 20) - 1;
 
-// For whoever does not know the standby. Attempts are few, so one in a thousand random member ids looks like this too.
+// Guesses whether `id` is the member id of a standby's fence, for callers that do not know the standby's cluster id. It
+// relies on attempt numbers being small. About one in a thousand random member ids also matches.
 [[nodiscard]] constexpr bool looks_like_fence(std::uint64_t id) {
   return (id & fence_attempt_mask) != 0 && (id & fence_attempt_mask) < 1024;
 }

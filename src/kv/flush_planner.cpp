@@ -13,9 +13,10 @@ bool FlushPlanner::maybe_hold(const WriteGroup& group) {
   if (!group.is_compaction) return false;
   WW_ASSERT(group.puts.empty());
   WW_ASSERT(group.meta.applied == meta_.applied);
-  // The last step of a compaction changes the meta record.
+  // A group that changes the meta record is never held back. The last step of a compaction is such a group.
   if (group.meta != meta_) return false;
-  // Holding pays only while new records fill one table after the other. So it ends here until the next such table.
+  // Holding erases back pays off only while new records keep filling tables. If too many erases pile up, stop holding
+  // them until the next large table is flushed.
   if (held_erases_.size() + group.erases.size() > limits_.held_erases_max) is_holding_ = false;
   if (is_holding_) held_erases_.insert(held_erases_.end(), group.erases.begin(), group.erases.end());
   return is_holding_;
@@ -24,8 +25,9 @@ bool FlushPlanner::maybe_hold(const WriteGroup& group) {
 GroupPlan FlushPlanner::plan(const WriteGroup& group) const {
   WW_ASSERT(group.meta.applied >= meta_.applied);
   GroupPlan plan;
-  // The founding of a restored store may set a revision below the provisional one. The old meta record must then go
-  // even from a separate table, because the record with the highest name counts.
+  // Bootstrapping from a restored store may set a revision that is lower than the provisional one. The old meta record
+  // must then be erased even if a large table has kept it, because the meta record with the highest id is the one that
+  // counts.
   plan.lowers_revision = group.meta.current < meta_.current;
   if (plan.lowers_revision) {
     WW_ASSERT_MSG(group.meta.applied == Index(1) && group.puts.empty(), "only a founding lowers the revision");
@@ -33,7 +35,8 @@ GroupPlan FlushPlanner::plan(const WriteGroup& group) const {
   const bool is_overwritten = group.meta.current == meta_.current;
   const bool stays = is_meta_left_ && !plan.lowers_revision;
   if (has_meta_ && !is_overwritten && !stays) plan.old_meta = meta_.current;
-  // Erases keep their order, and all of them are written before the meta record says that the compaction has ended.
+  // A compaction step also writes the held erases. This keeps all erases in order, and writes them before the meta
+  // record marks the compaction as finished.
   if (group.is_compaction) plan.held_erases = held_erases_;
   return plan;
 }
@@ -43,10 +46,12 @@ FlushNeed FlushPlanner::on_written(const WriteGroup& group, std::uint64_t buffer
   on_meta(group.meta);
   is_meta_left_ = false;
   if (group.is_compaction) forget_held_erases();
-  // A little before RocksDB would. It begins a flush within a write, too late for that write to leave the meta record.
+  // Flush a little before RocksDB would. RocksDB starts its own flush during a write, when it is too late to stop that
+  // write from erasing the meta record that should end the table.
   const bool is_full = buffered_bytes >= limits_.write_buffer_bytes / 8 * 7;
   if (is_flush_due_ || is_full) return FlushNeed::now;
-  // Erases give no room back while they are in the write buffer.
+  // Erases free no disk space while they are in the write buffer, so a finished compaction needs a flush if space is
+  // short.
   return has_compaction_ended ? FlushNeed::if_room_is_short : FlushNeed::none;
 }
 
@@ -60,7 +65,8 @@ FlushStep FlushPlanner::begin_flush(const FlushConditions& conditions) {
 FlushStep FlushPlanner::on_step(FlushStep step, bool has_succeeded) {
   WW_ASSERT(step != FlushStep::done);
   if (step == FlushStep::write_held_erases) {
-    if (!has_succeeded) return FlushStep::done;  // they wait for the next table
+    // If the write failed, the erases stay held until the next large table is flushed.
+    if (!has_succeeded) return FlushStep::done;
     forget_held_erases();
     return FlushStep::switch_erases;
   }

@@ -1,11 +1,14 @@
-// FlushPlanner: decides when RocksdbBackend flushes its write buffer, and which erases go into which table. The aim is
-// tables that do not overlap, which RocksDB moves down its levels without rewriting them. Pure: groups, sizes and the
-// outcomes of writes come in, and decisions come out. Owned by the backend, on the store's thread. It does not know
-// what is durable (rocksdb/listener.hpp).
+// FlushPlanner decides when RocksdbBackend flushes its write buffer, and which erases go into which table. The goal is
+// to produce tables that do not overlap, because RocksDB moves those down its levels without rewriting them. The
+// planner does no I/O. It takes write groups, sizes and the outcomes of writes, and returns decisions. It does not
+// track what is durable (see rocksdb/listener.hpp). The backend owns it and uses it on the store's thread.
 //
-// Rules: a large table keeps the meta record that ends it; while such tables fill, the erases of a compaction are held
-// back for a table of their own; a flush that cannot begin is due after the next write. Held erases are lost with the
-// process, which leaves the compaction at an earlier step. docs/decisions/0019-speed.md has the reasons.
+// It follows three rules, whose reasons are in docs/decisions/0019-speed.md:
+// 1. A large ("separate") table keeps its last meta record, which the next group would normally erase.
+// 2. While large tables are being filled, a compaction's erases are held back for a table of their own.
+// 3. A flush that cannot start now is retried after the next write.
+//
+// Held erases are lost when the process exits. That only sets the compaction back to an earlier step.
 #pragma once
 
 #include <cstddef>
@@ -21,28 +24,37 @@ namespace whitewater::kv {
 
 struct FlushLimits {
   std::uint64_t write_buffer_bytes = 0;
-  std::uint64_t separate_table_bytes_min = 0;  // a smaller table may overlap the next, so that the two are merged
-  std::size_t held_erases_max = 40'000;        // they are written in one turn, which takes about 10 ms for so many
+  // A table of at least this size is kept from overlapping the next table. A smaller table may overlap it, so that
+  // RocksDB merges the two.
+  std::uint64_t separate_table_bytes_min = 0;
+  // The maximum number of erases to hold back. They are written in one turn of the event loop, which takes about 10 ms
+  // for this many.
+  std::size_t held_erases_max = 40'000;
 };
 
-// What is written together with a group.
+// The additional changes that the backend must write together with a WriteGroup.
 struct GroupPlan {
-  std::optional<Revision> old_meta;       // erase the meta record of this revision
-  std::span<const RecordId> held_erases;  // before the group's own; valid until the planner's next input
+  std::optional<Revision> old_meta;  // If set, the meta record of this revision must be erased.
+  // Erases that were held back, to be written before the group's own erases. The span is valid until the next non-const
+  // call of the planner.
+  std::span<const RecordId> held_erases;
   bool lowers_revision = false;
 };
 
 enum class FlushNeed : std::uint8_t {
   none,
-  if_room_is_short,  // asking the file system costs a system call, so the planner says when it matters
+  // Flush only if disk space is short. Checking the free space costs a system call, so the planner asks for it only
+  // when it matters.
+  if_room_is_short,
   now,
 };
 
-// To switch is to hand the write buffer to the flush thread, and to begin an empty one.
+// The steps of a flush. A `switch_` step hands the current write buffer to the flush thread and starts an empty buffer.
 enum class FlushStep : std::uint8_t {
   switch_small_table,
   switch_separate_table,
-  write_held_erases,  // without a meta record, which would stretch their table to the newest revision
+  // Writes the held erases without a meta record, which would extend their table's key range to the newest revision.
+  write_held_erases,
   switch_erases,
   done,
 };
@@ -57,33 +69,40 @@ class FlushPlanner {
  public:
   explicit FlushPlanner(const FlushLimits& limits) : limits_(limits) {}
 
-  // A meta record that came with no group: the store was opened with it, or a bulk write has ended with it.
+  // Gives the planner a meta record that was not part of a WriteGroup. This happens when the store is opened and when a
+  // bulk write ends.
   void on_meta(const StoreMeta& meta);
-  // True: the planner keeps the group's erases, and nothing is to be written.
+  // Returns true if the planner holds the group's erases back for later. The caller must then not write the group.
   [[nodiscard]] bool maybe_hold(const WriteGroup& group);
-  // Changes nothing, because the write may be refused.
+  // Returns what must be written together with `group`. It does not change the planner's state, because the write may
+  // still be refused.
   [[nodiscard]] GroupPlan plan(const WriteGroup& group) const;
-  // The group was written as planned, and the write buffer now has `buffered_bytes`. Reads none of the group's spans.
+  // Records that `group` was written as planned, and returns whether a flush is needed. `buffered_bytes` is the new
+  // size of the write buffer. The function does not read the data that the group's spans point to.
   [[nodiscard]] FlushNeed on_written(const WriteGroup& group, std::uint64_t buffered_bytes);
 
-  // The first step of a flush. Carry out each step and report it to on_step(), which returns the next, until `done`.
+  // Returns the first step of a flush. The caller carries out each step and reports it to on_step(), which returns the
+  // next step, until that is `done`.
   [[nodiscard]] FlushStep begin_flush(const FlushConditions& conditions);
   [[nodiscard]] FlushStep on_step(FlushStep step, bool has_succeeded);
 
-  // Of the last group written.
+  // Returns the meta record of the last group that was written.
   [[nodiscard]] const StoreMeta& meta() const { return meta_; }
   [[nodiscard]] bool has_meta() const { return has_meta_; }
   [[nodiscard]] std::span<const RecordId> held_erases() const { return held_erases_; }
-  // The last flush was put off.
+  // Returns true if the last flush was deferred and still has to be done.
   [[nodiscard]] bool is_flush_due() const { return is_flush_due_; }
 
  private:
-  void forget_held_erases() { held_erases_ = std::vector<RecordId>(); }  // clear() would keep the memory
+  // This assigns a new vector because clear() would not free the memory.
+  void forget_held_erases() { held_erases_ = std::vector<RecordId>(); }
 
   FlushLimits limits_;
   StoreMeta meta_;
   bool has_meta_ = false;
-  bool is_meta_left_ = false;  // the meta record ends a separate table, so the next group does not erase it
+  // True if the current meta record is the last record of a large flushed table. The next group then does not erase it,
+  // so that the tables do not overlap.
+  bool is_meta_left_ = false;
   bool is_flush_due_ = false;
   bool is_holding_ = false;
   std::vector<RecordId> held_erases_;

@@ -1,6 +1,6 @@
-// HeldRevisions: the revisions that reads still need which take their time. While one is held, its records outlive any
-// compaction. Owned by the Store, on its thread; each Hold by a read. It has no clock: whoever reads for too long has to
-// let go by itself.
+// HeldRevisions tracks the revisions that long-running reads still need. While a revision is held, no compaction
+// removes its records. The Store owns this object and uses it on its thread, and each read owns its Hold. Holds never
+// time out, so a read that takes too long must release its hold itself.
 #pragma once
 
 #include <algorithm>
@@ -25,11 +25,11 @@ class HeldRevisions {
     Hold& operator=(const Hold&) = delete;
 
    private:
-    std::shared_ptr<HeldRevisions> all_;  // a read that was cancelled may end after the store
+    std::shared_ptr<HeldRevisions> all_;  // Ownership is shared because a cancelled read may outlive the store.
     std::multiset<Revision>::iterator place_;
   };
 
-  // Holds the revision while `pin` lives. Unlike a Hold it may end on any thread.
+  // Holds `revision` until `pin` expires. Unlike a Hold, the pin may be released on any thread.
   void hold_for(std::weak_ptr<const void> pin, Revision revision) {
     std::erase_if(pinned_, [](const Pinned& one) { return one.pin.expired(); });
     pinned_.push_back({std::move(pin), revision});

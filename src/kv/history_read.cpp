@@ -7,7 +7,7 @@
 
 namespace whitewater::kv {
 
-// An empty store is at revision 1, so that no record is older than revision 2.
+// `first` is raised to 2 because an empty store is at revision 1, so no key has an earlier record.
 HistoryRead::HistoryRead(Revision first, Revision last, HistoryLimits limits)
     : first_(std::max<Revision>(first, 2)), last_(last), limits_(limits), position_{first_ - 1, record_sub_meta} {
   WW_ASSERT(last > 0);
@@ -24,7 +24,7 @@ void HistoryRead::begin_piece() {
 
 bool HistoryRead::add(RecordId id, std::string_view bytes) {
   if (id.main > last_) return false;
-  if (id.sub >= record_sub_lease) return true;  // a lease changes no key
+  if (id.sub >= record_sub_lease) return true;  // Skip lease and other non-key records.
   if (piece_changes_ >= limits_.changes || piece_bytes_ >= limits_.bytes) {
     refused_ = id;
     return false;
@@ -42,7 +42,8 @@ void HistoryRead::end_piece() {
     upto_ = last_;
     return;
   }
-  // The last revision may go on behind the piece. It is read anew unless it is all that there is.
+  // The piece ended at a limit, so its last revision may be incomplete. An incomplete revision is dropped and left to
+  // the next read. If it is the only revision so far, it is kept and the next piece continues it.
   WW_ASSERT(!changes_.empty());
   const Revision newest = changes_.back()->kv.mod_revision;
   if (refused_.main > newest) {

@@ -1,6 +1,7 @@
-// HistoryRead: the changes of some revisions, in the order in which they were made, for those who watch the store. Read
-// in pieces that leave room for other work: pass it to Store::read_on() until it is_done(). The store may be replaced
-// by another member's between two pieces, because a revision has the same records on every member.
+// HistoryRead reads the changes of a range of revisions for watchers, in the order in which they were made. It works in
+// bounded pieces, so that other work can run in between. Pass it to Store::read_on() until is_done() returns true. The
+// store may be replaced by another member's copy between two pieces, because a revision has the same records on every
+// member.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +13,7 @@
 
 namespace whitewater::kv {
 
-// A piece ends soon after these.
+// Soft limits on one piece of a HistoryRead. A piece ends soon after it reaches either limit.
 struct HistoryLimits {
   std::size_t changes = 1000;
   std::size_t bytes = 512UL << 10;
@@ -22,38 +23,42 @@ using SharedChange = std::shared_ptr<Change>;
 
 class HistoryRead {
  public:
-  // From revision `first` to revision `last`, which the store has reached.
+  // Reads the revisions from `first` to `last` inclusive. The store must already have reached `last`.
   HistoryRead(Revision first, Revision last, HistoryLimits limits = {});
-  // The rest of one revision, behind the position() of another read.
+  // Reads the rest of one revision. `after` is the position() at which an earlier read stopped within that revision.
   HistoryRead(RecordId after, HistoryLimits limits) : HistoryRead(after.main, after.main, limits) { position_ = after; }
 
-  // Some revisions are there, each of them whole. A revision with more changes than a piece takes several pieces.
+  // Returns true once the read holds only complete revisions, which may be fewer than were requested. A revision with
+  // more changes than fit into one piece takes several pieces.
   [[nodiscard]] bool is_done() const { return upto_ != 0; }
-  // The changes up to and including this revision are those that take_changes() returns.
+  // Returns the last revision that the read covers. take_changes() returns the changes up to and including this
+  // revision.
   [[nodiscard]] Revision upto() const { return upto_; }
   [[nodiscard]] std::vector<SharedChange> take_changes() { return std::move(changes_); }
-  // Until it is done, the changes so far are the beginning of one revision, and this is the last of them.
+  // Returns the id of the last change read so far. Until is_done() is true, the changes read so far are the first part
+  // of a single revision.
   [[nodiscard]] RecordId position() const { return position_; }
   [[nodiscard]] std::size_t change_count() const { return changes_.size(); }
 
  private:
   friend class Store;
-  // The revision that the next piece begins in.
+  // Returns the revision in which the next piece starts.
   [[nodiscard]] Revision next_revision() const { return changes_.empty() ? first_ : changes_.back()->kv.mod_revision; }
   void begin_piece();
-  // False when the piece ends before this record.
+  // Adds a record to the current piece. Returns false if the piece ends before this record.
   bool add(RecordId id, std::string_view bytes);
   void end_piece();
 
   Revision first_;
   Revision last_;
   HistoryLimits limits_;
-  RecordId position_;  // of the last record taken
+  RecordId position_;  // The id of the last record that was added.
   std::vector<SharedChange> changes_;
   Revision upto_ = 0;
   std::size_t piece_changes_ = 0;
   std::size_t piece_bytes_ = 0;
-  RecordId refused_;  // the record before which the piece has ended; none: it was the last one
+  // The first record that did not fit into the current piece, or zero if the piece reached the end of the range.
+  RecordId refused_;
 };
 
 }  // namespace whitewater::kv

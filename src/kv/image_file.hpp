@@ -1,6 +1,6 @@
-// ImageFile: where a backend keeps the image of its store's index (image_format.hpp), and the draft of the next one. Owned
-// by the backend, and called on the store's thread. It only moves bytes. No failure of it is damage, because the records
-// can always be scanned instead.
+// ImageFile stores the image of a store's key index (image_format.hpp), and the draft of the next image while that is
+// being written. It only reads and writes bytes. A failure here never counts as store damage, because the index can
+// always be rebuilt from the records. The backend owns it, and it is called on the store's thread.
 #pragma once
 
 #include <cstddef>
@@ -15,20 +15,22 @@ class ImageFile {
  public:
   virtual ~ImageFile() = default;
 
-  // Names the store. No other store has this name, except for a copy.
+  // Returns the identity of the store that this file belongs to. Only a copy of that store has the same identity.
   [[nodiscard]] virtual std::string owner() const = 0;
   [[nodiscard]] virtual bool exists() const = 0;
-  // Waits for the disk. False: these bytes cannot be read.
+  // Reads `size_bytes` bytes at `offset` into `out`, and waits for the disk. Returns false if they cannot be read.
   [[nodiscard]] virtual bool read(std::uint64_t offset, std::size_t size_bytes, std::string& out) = 0;
-  // Waits for the disk. Removes the draft too.
+  // Removes both the image and the draft of the next image, and waits for the disk.
   virtual void remove() = 0;
 
-  // These work in the background. Call one only while state() is not `running`.
+  // begin_draft(), append() and publish() work in the background. They may be called only while state() is not
+  // `running`.
   virtual void begin_draft() = 0;
   virtual void append(std::string bytes) = 0;
-  // The draft takes the image's place.
+  // Replaces the current image with the finished draft.
   virtual void publish() = 0;
-  // State of the last background operation. `no_room`: it has failed, for whatever reason, and the draft is gone.
+  // Returns the state of the last background operation. `no_room` stands for any failure, and means that the draft has
+  // been discarded.
   [[nodiscard]] virtual BackgroundWork state() = 0;
 };
 

@@ -1,6 +1,6 @@
-// ImageKeeper: takes a new image of the index from its draft to its place, and knows how much the present one would save a
-// start. Owned by the Store, on its thread. It never waits for the disk, except in stop(). When to begin, and how fast to go
-// on, is decided in replica/image_pace.hpp.
+// ImageKeeper writes a new image (a saved copy) of the key index as a draft, and then publishes it. It also estimates
+// how much work the current image would save at startup. When to start a draft and how fast to write it is decided in
+// replica/image_pace.hpp. The Store owns the keeper and uses it on its thread. Only stop() waits for the disk.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +15,24 @@ namespace whitewater::kv {
 
 class ImageKeeper {
  public:
-  // `backend` and `indexes` outlive it.
+  // `backend` and `indexes` must outlive the keeper.
   ImageKeeper(Backend& backend, const StoreIndexes& indexes, const StoreOpening& opening);
 
-  // `written`, here and below: the scan_units of all that this run of the store has written.
+  // Returns the state of the image and its draft. Here and in begin(), `written` is the amount that the store has
+  // written since it was opened, in scan_units.
   [[nodiscard]] ImageStatus status(std::uint64_t written, Revision current, Revision compacted) const;
-  // In the place of the draft, if there is one. The index names exactly the records that the store has. False: not now.
+  // Starts a new draft at `point`, and discards any existing draft. The index must list exactly the records that the
+  // store has. Returns false if no draft can be started now.
   [[nodiscard]] bool begin(ImagePoint point, std::uint64_t written);
-  // `applied`: nothing while an entry is applied in part.
+  // Does about `units` of work on the draft. `applied` is the store's applied index, or nullopt while an entry is only
+  // partly applied.
   void step(std::size_t units, std::optional<Index> applied);
-  // A compaction begins to remove records.
+  // Discards the draft. The store calls this when a compaction starts to remove records.
   void drop_draft() { draft_.reset(); }
-  // Removes the image, and makes no other. So the next start reads every record.
+  // Removes the image and stops writing new ones, so that the next startup reads every record.
   void stop();
-  // The store has finished a compaction that the present image does not know.
+  // Returns true if the current image does not reflect the compaction that has finished at revision `finished`, or if
+  // there is no image.
   [[nodiscard]] bool is_compaction_new(Revision finished) const {
     return !image_ || image_->point.compaction_finished != finished;
   }
@@ -36,8 +40,10 @@ class ImageKeeper {
  private:
   struct Image {
     ImagePoint point;
-    std::uint64_t written = 0;   // at its point
-    std::uint64_t replayed = 0;  // by this start, behind its point
+    // The amount that the store had written since it was opened when it was at `point`, in scan_units.
+    std::uint64_t written = 0;
+    // The amount of records after `point` that the store read when it was opened, in scan_units.
+    std::uint64_t replayed = 0;
   };
   struct Draft {
     Image image;
@@ -49,7 +55,7 @@ class ImageKeeper {
   void write(Draft& draft, std::size_t units, std::optional<Index> applied);
 
   Backend& backend_;
-  ImageFile* file_;  // null: no image is made
+  ImageFile* file_;  // The file is null if no images are written for this store.
   const StoreIndexes& indexes_;
   std::optional<Image> image_;
   std::optional<Draft> draft_;

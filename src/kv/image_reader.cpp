@@ -28,7 +28,8 @@ class ImageReader {
 
  private:
   [[nodiscard]] bool is_good() const { return image_.doubt == nullptr; }
-  // The first doubt stays. Returns whether there is none.
+  // Marks the image as unusable for the reason `doubt` if `holds` is false. Only the first reason is kept. Returns
+  // whether the image is still usable.
   bool require(bool holds, const char* doubt = damaged) {
     if (!holds && is_good()) image_.doubt = doubt;
     return is_good();
@@ -80,7 +81,8 @@ class ImageReader {
     require(bytes(number()) == file_.owner(), "it is another store's");
     require(point.revision <= meta_.current && point.compaction_finished <= meta_.compaction_finished,
             "it is newer than the store");
-    // The compaction may have erased the tombstone of a key that is alive in the image.
+    // Reject the image if the store was compacted beyond the image's revision. That compaction may have erased the
+    // tombstone of a key that is alive in the image.
     require(meta_.compacted <= point.revision, "a compaction has overtaken it");
     indexes_.keys->forget_counts(point.revision);
   }
@@ -120,7 +122,8 @@ class ImageReader {
     if (key_count_++ % sample_step_ == 0) take_sample();
   }
 
-  // When there are too many, every other one goes, and the step doubles.
+  // Adds the current key to the samples. If the list is full, it first drops every second sample and doubles the
+  // sampling interval.
   void take_sample() {
     std::vector<std::string>& samples = image_.samples;
     if (samples.size() == samples_max) {
@@ -165,7 +168,7 @@ class ImageReader {
   std::uint64_t offset_ = 0;
   std::uint32_t checksum_ = 0;
   std::string block_;
-  std::string_view items_;  // what is left of it
+  std::string_view items_;  // The unread part of block_.
   bool has_ended_ = false;
 
   std::string key_;

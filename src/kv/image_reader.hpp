@@ -1,5 +1,6 @@
-// Reads an image into empty indexes. It accepts any bytes, and holds one block in memory. It reads no record: index_loader.hpp
-// adds what is newer than the image. The store's thread; pure but for its ImageFile.
+// read_image() loads a saved image of the index into empty in-memory indexes. It is safe on any input, and keeps only
+// one block of the file in memory. It reads no records. index_loader.hpp adds the records that are newer than the
+// image. It runs on the store's thread, and does I/O only through its ImageFile.
 #pragma once
 
 #include <string>
@@ -12,13 +13,17 @@
 namespace whitewater::kv {
 
 struct ReadImage {
-  const char* doubt = nullptr;  // why the image cannot be used; the indexes then hold some part of it
+  // The reason why the image cannot be used, or null if it can. If it is set, the indexes may be partly filled.
+  const char* doubt = nullptr;
   ImagePoint point;
-  std::vector<RecordId> table_records;  // of leases, users and roles; the store may have erased some since
-  std::vector<std::string> samples;     // some keys, from all over the image
+  // The ids of the records that are not keys, such as leases, users and roles. The store may have erased some of them
+  // since the image was written.
+  std::vector<RecordId> table_records;
+  // A sample of keys from across the image, to be checked against the store's records.
+  std::vector<std::string> samples;
 };
 
-// `meta` is that of the store that the image has to fit.
+// Loads the image in `file` into `indexes`. `meta` is the store's meta record, with which the image must be consistent.
 [[nodiscard]] ReadImage read_image(ImageFile& file, const StoreMeta& meta, const StoreIndexes& indexes);
 
 }  // namespace whitewater::kv

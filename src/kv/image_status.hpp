@@ -1,4 +1,5 @@
-// What a store says of the image of its index, for whoever decides when to write a new one. Sizes are in scan_units.
+// ImageStatus describes the saved image of a store's index, for the code that decides when to write a new one. All
+// sizes are in scan_units, which estimate the cost of reading records at startup.
 #pragma once
 
 #include <cstdint>
@@ -9,16 +10,19 @@ struct ImageStatus {
   enum class Draft : std::uint8_t {
     none,
     writing,
-    awaits_file,   // the disk is busy with it
-    awaits_flush,  // it is whole, and newer than what the store has on disk
+    awaits_file,   // The draft is waiting for a write to its file.
+    awaits_flush,  // The draft is complete, but is newer than the store's flushed data.
   };
 
   Draft draft = Draft::none;
-  std::uint64_t written = 0;        // by this run of the store
-  std::uint64_t backlog = 0;        // what a start would read now
-  std::uint64_t draft_backlog = 0;  // the same once the draft is the image
-  std::uint64_t index_units = 0;    // about the records that an image names
-  bool is_compacted_since = false;  // there is an image, and the next compaction may overtake it, or one has
+  std::uint64_t written = 0;  // The amount that the store has written since it was opened.
+  std::uint64_t backlog = 0;  // The amount that a startup would have to read now.
+  // The amount that a startup would have to read once the draft has replaced the image.
+  std::uint64_t draft_backlog = 0;
+  std::uint64_t index_units = 0;  // The approximate number of records that an image would list.
+  // True if the store has been written to and compacted since its current image was made. That compaction or the next
+  // one may pass the image's revision, which makes the image unusable.
+  bool is_compacted_since = false;
 };
 
 }  // namespace whitewater::kv

@@ -76,7 +76,8 @@ bool ImageWriter::write_keys(const StoreIndexes& indexes, std::size_t units) {
   auto place = indexes.keys->lower_bound(next_key_);
   auto scout = place;
   for (std::size_t visited = 0; place.is_valid(); place.next(), next_mark_ = 0) {
-    // A cursor prefetches entries. Many such requests in a row overlap better than those between other work.
+    // Run a second cursor ahead, because advancing a cursor prefetches entries. Many prefetches in a row overlap better
+    // than prefetches that are mixed with other work.
     if (visited++ % scouted_keys == 0) {
       for (std::size_t i = 0; i < scouted_keys && scout.is_valid(); ++i) scout.next();
     }
@@ -101,7 +102,9 @@ void ImageWriter::write_key(std::string_view key) {
   last_key_ = key;
 }
 
-// The index knows version, creation and lease only of a key's newest record. A later record replaces the stand-ins.
+// Writes one record of a key to the image. The index knows the version, creation revision and lease only for a key's
+// newest record, so older puts get placeholder values. When the image is loaded, a later record of the key overrides
+// them.
 void ImageWriter::write_record(const IndexEntry& entry, std::size_t position, const LeaseTable& leases) {
   const RecordMark mark = entry.mark(position);
   if (mark.tombstone) return write_item(ImageItem::record, {number(mark.main), mark.sub, 0});

@@ -1,5 +1,6 @@
-// ImageWriter: turns the store's indexes into the bytes of an image, in slices between which the store goes on. It leaves out
-// what is newer than its point. No compaction may remove records meanwhile. Owned by ImageKeeper, on the store's thread. Pure.
+// ImageWriter serializes the store's in-memory indexes into an image. It works in slices, and the store keeps running
+// between them. It omits everything that is newer than its ImagePoint. No compaction may remove records while it is
+// working. ImageKeeper owns it and uses it on the store's thread. It does no I/O.
 #pragma once
 
 #include <initializer_list>
@@ -19,11 +20,12 @@ class ImageWriter {
  public:
   ImageWriter(std::string_view owner, ImagePoint point);
 
-  // Looks at about so many records. True once nothing is left.
+  // Serializes about `units` more records. Returns true once nothing is left.
   [[nodiscard]] bool write_some(const StoreIndexes& indexes, std::size_t units);
-  // What it has left out is in the entries up to `applied`, so only a store that has them can use the image.
+  // Ends the image and records `applied` in it. The changes that the writer omitted come from log entries up to
+  // `applied`, so only a store that has applied those entries can use the image.
   void end(Index applied);
-  // Whole blocks.
+  // Returns true if complete blocks are ready for take_bytes().
   [[nodiscard]] bool has_bytes() const { return !sealed_.empty(); }
   [[nodiscard]] std::string take_bytes() { return std::exchange(sealed_, {}); }
 
@@ -42,8 +44,8 @@ class ImageWriter {
   ImagePoint point_;
   Stage stage_ = Stage::keys;
   std::string next_key_;
-  std::size_t next_mark_ = 0;  // of that key
-  std::string last_key_;       // that was written
+  std::size_t next_mark_ = 0;  // The position of the next record to write in the history of next_key_.
+  std::string last_key_;       // The last key that was written.
   LeaseId next_lease_ = std::numeric_limits<LeaseId>::min();
   std::string block_;
   std::uint32_t checksum_ = 0;

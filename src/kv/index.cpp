@@ -7,7 +7,7 @@
 namespace whitewater::kv {
 namespace {
 
-// What a key takes in the tree's nodes, which are between half and completely full.
+// The average memory per key in the tree's nodes, which are between half full and completely full.
 constexpr std::size_t tree_bytes_per_key = 14;
 
 ObsoleteRecords obsolete_of(IndexEntry* entry, Revision compacted) {
@@ -52,7 +52,7 @@ void KeyIndex::record(CountedTree::Path& path, IndexEntry* entry, RecordId id, P
 
 const IndexEntry& KeyIndex::put(std::string_view key, RecordId id, std::size_t value_bytes) {
   IndexEntry* known = recent_.find(key);
-  // A key that stays alive changes no count in the tree.
+  // Overwriting a key that is alive changes no count in the tree, so the tree need not be searched.
   if (known != nullptr && known->is_alive()) {
     push(*known, id, {known->outcome().create_revision, known->outcome().version + 1}, value_bytes);
     return *known;
@@ -171,8 +171,8 @@ bool KeyIndex::collect_obsolete(std::string& cursor, Revision compacted, std::si
     records += taken;
     out.push_back({entry, taken, obsolete.keeps_tombstone && taken == obsolete.count});
     if (taken < obsolete.count) {
-      // The oldest go first, so that what is left is a history without a gap; the rest of this key is for the next
-      // step.
+      // Only some of this key's obsolete records fit into this step, so the next step resumes at the same key. The
+      // oldest records are removed first, which leaves no gap in the key's history.
       cursor = entry->key();
       return true;
     }

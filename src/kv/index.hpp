@@ -1,9 +1,12 @@
-// KeyIndex: every key with its revision history since the last compaction, in key order, with counts. Owned by the
-// Store and used on its thread. Holds no values: it says which record (record.hpp) answers a read. Pure, deterministic.
+// KeyIndex holds every key in order, with its revision history since the last compaction, and can count the keys of a
+// range. It holds no values, and only determines which record (record.hpp) a read needs. The Store owns it and uses it
+// on its thread. It is deterministic and does no I/O.
 //
-// Cost: a key takes 40 bytes, its own bytes and 8 to 16 in its leaf; each older revision 16. The count of a range now is
-// two descents. The count at an earlier revision is that count less what was created and deleted since (the count log,
-// which keeps the newest of these changes), or a walk over the range's keys, whichever is less work.
+// A key takes 40 bytes, plus its own length, plus 8 to 16 bytes in its leaf. Each older revision takes 16 bytes.
+//
+// Counting a range at the current revision takes two descents of the tree. For an earlier revision, the index starts
+// from the current count and undoes the creations and deletions since then. It keeps the newest of these changes in the
+// "count log". If it is less work to walk over the keys of the range, the caller does that instead.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +24,8 @@
 
 namespace whitewater::kv {
 
-// A request's key and range_end in etcd's meaning. Points into the request.
+// The key range that a request's `key` and `range_end` describe, with etcd's semantics. It points into the request's
+// strings and does not own them.
 class KeyRange {
  public:
   KeyRange(std::string_view key, std::string_view range_end)
@@ -29,9 +33,10 @@ class KeyRange {
   [[nodiscard]] static KeyRange everything() { return {std::string_view("\0", 1), std::string_view("\0", 1)}; }
 
   [[nodiscard]] std::string_view begin() const { return begin_; }
-  [[nodiscard]] std::string_view end() const { return end_; }  // only of a half-open range
+  // Returns the exclusive upper bound. It is meaningful only if neither is_single() nor is_open() is true.
+  [[nodiscard]] std::string_view end() const { return end_; }
   [[nodiscard]] bool is_single() const { return is_single_; }
-  [[nodiscard]] bool is_open() const { return is_open_; }  // no upper bound
+  [[nodiscard]] bool is_open() const { return is_open_; }  // Returns true if the range has no upper bound.
   [[nodiscard]] bool is_past(std::string_view key) const {
     return is_single_ ? key != begin_ : !is_open_ && key >= end_;
   }
@@ -44,19 +49,21 @@ class KeyRange {
   bool is_open_;
 };
 
-// Records of one key that a compaction has made obsolete: its `count` oldest.
+// Identifies the `count` oldest records of one key, which a compaction has made obsolete.
 struct ObsoleteRecords {
   IndexEntry* entry = nullptr;
   std::size_t count = 0;
-  bool keeps_tombstone = false;  // the key leaves the index, and its last record goes to the KeptTombstones
+  // If true, the key is removed from the index, and its last record (a tombstone) moves to KeptTombstones.
+  bool keeps_tombstone = false;
 };
 
 class KeyIndex {
  public:
   static constexpr std::size_t count_log_max = 1UL << 16;
 
-  // Fills an empty index with keys in ascending order, each with its records from the oldest on. The index is whole once
-  // the builder is gone. It has no count log for these records.
+  // Bulk-loads an empty index. Keys must be added in ascending order, each followed by its records from oldest to
+  // newest. The index is valid only after the builder has been destroyed. These records are not entered into the log
+  // that serves counts at earlier revisions.
   class Builder {
    public:
     explicit Builder(KeyIndex& index) : index_(index), tree_(index.tree_) {}
@@ -75,26 +82,28 @@ class KeyIndex {
     IndexEntry* entry_ = nullptr;
   };
 
-  // Changes; `id` is newer than every record so far.
+  // Records a put of `key`. Here and in remove(), `id` must be newer than every record so far.
   const IndexEntry& put(std::string_view key, RecordId id, std::size_t value_bytes);
-  // False, and nothing happens, when the key is not alive.
+  // Records the deletion of `key`. Returns false and changes nothing if the key does not currently exist.
   bool remove(std::string_view key, RecordId id);
-  // Rebuilds the index: like put or remove, with the outcome taken from the record (version 0: a tombstone). Changes up
-  // to `compacted` are not entered into the count log. Null for a tombstone that needs no entry.
+  // Adds a stored record while the index is being rebuilt. It works like put() or remove(), but takes `outcome` from
+  // the record, where version 0 means a tombstone. Changes up to `compacted` are not entered into count_log_. Returns
+  // null for a tombstone that needs no index entry.
   const IndexEntry* restore(std::string_view key, RecordId id, PutOutcome outcome, std::size_t value_bytes,
                             Revision compacted);
 
-  // Null when the index has no record of the key.
+  // Returns the entry for `key`, or null if the index has no record of that key.
   [[nodiscard]] const IndexEntry* find(std::string_view key) const { return look_up(key); }
-  // The same for a key that nobody will ask for again soon.
+  // Works like find(), but bypasses the cache of recent keys. Use it for a key that will not be looked up again soon.
   [[nodiscard]] const IndexEntry* find_seldom(std::string_view key) const { return tree_.find(key); }
   [[nodiscard]] RecentKeys::Entries prefetch(std::span<const std::string_view> keys) const {
     return recent_.prefetch(keys);
   }
-  // The newest record's entry, when the key is alive now.
+  // Returns the entry for `key` if the key currently exists, and null if it is unknown or deleted.
   [[nodiscard]] const IndexEntry* find_alive(std::string_view key) const;
-  // Offers the entries of the range to `take`, dead ones too, in key order from the key `cursor` on. True when all were
-  // taken. When `take` refuses one or the budget is spent, `cursor` is where to go on. `take` may remove() its key.
+  // Calls `take` for each entry of `range` in key order, starting at the key `cursor` and including deleted keys.
+  // Returns true if `take` accepted all entries. If `take` returns false or the budget runs out, it returns false and
+  // leaves the key at which to resume in `cursor`. `take` may call remove() for the key that it is given.
   template <class Take>
   bool scan(std::string& cursor, const KeyRange& range, WorkBudget& budget, Take take) const {
     if (range.is_past(cursor)) return true;
@@ -117,37 +126,43 @@ class KeyIndex {
     }
     return true;
   }
-  // The first revision from `from` on that has changed a key of the range; nothing: there is none. A range of many keys
-  // is not looked through: then it is `from`, although that may be too early.
+  // Returns the first revision at or after `from` that changed a key in `range`, or nullopt if there is none. If the
+  // range has many keys, it gives up and returns `from`, which may be earlier than the real first change.
   [[nodiscard]] std::optional<Revision> first_change(const KeyRange& range, Revision from) const;
-  // How many keys of the range are alive at `at`. Nothing when the caller has to scan() for it.
+  // Returns the number of keys in `range` that exist at `at`. Returns nullopt if the caller has to count them with
+  // scan() instead.
   [[nodiscard]] std::optional<std::size_t> count(const KeyRange& range, ReadPoint at, WorkBudget& budget) const;
   [[nodiscard]] std::size_t keys_alive() const { return tree_.size().alive; }
-  // What all records take, each with its name; see ValueSize for how exact that is. The same on every member whose
-  // compaction has come as far.
+  // Returns the total size of all records, including their ids. Value sizes are rounded as ValueSize describes. The
+  // result is the same on all members whose compaction has made the same progress.
   [[nodiscard]] std::uint64_t record_bytes() const { return record_bytes_ + kept_.record_bytes(); }
-  // What the keys and their history take in memory; the same on these members too.
+  // Returns the memory that the keys and their history use. The result is the same on all members whose compaction has
+  // made the same progress.
   [[nodiscard]] std::uint64_t memory_bytes() const;
   [[nodiscard]] CountedTree::Cursor begin() const { return tree_.begin(); }
   [[nodiscard]] CountedTree::Cursor lower_bound(std::string_view key) const { return tree_.lower_bound(key); }
 
-  // Logical compaction: counts at revisions below are no longer asked for.
+  // Discards the data that is needed only for counting keys at revisions below `compacted`. This is the index's part of
+  // a logical compaction.
   void forget_counts(Revision compacted);
-  // Physical compaction. Which records are obsolete, from the key `cursor` on: those before the last one at or below
-  // `compacted`, and that one too when it is a tombstone below `compacted` (a tombstone of exactly that revision stays
-  // for watchers). Stops after `records_max` records or `keys_max` keys; then `cursor` is where to go on and true is
-  // returned.
+  // Appends the records that physical compaction may remove to `out`, starting at the key `cursor`. For each key, these
+  // are all records before its last one at or below `compacted`. That last record is obsolete too if it is a tombstone
+  // below `compacted`. A tombstone at exactly that revision is kept for watchers.
+  //
+  // Returns true if it stopped early, after `records_max` records or `keys_max` keys. `cursor` is then the key at which
+  // to resume.
   bool collect_obsolete(std::string& cursor, Revision compacted, std::size_t records_max, std::size_t keys_max,
                         std::vector<ObsoleteRecords>& out) const;
-  // Forgets these records; an entry without records is deleted.
+  // Removes the given records from the index. If the key has no records left, its entry is deleted.
   void drop(const ObsoleteRecords& obsolete);
   [[nodiscard]] KeptTombstones& kept_tombstones() { return kept_; }
 
   void check_basic() const;
 
  private:
-  // One creation or deletion of a key: what a count at an earlier revision takes back. The entry outlives it: entries
-  // go only when all their records are compacted, and then so is the log.
+  // One creation or deletion of a key, which is undone to compute a count at an earlier revision. `entry` never
+  // dangles. An entry is freed only when all its records are compacted, and by then its changes have been dropped from
+  // count_log_.
   struct CountChange {
     Revision main = 0;
     const IndexEntry* entry = nullptr;
@@ -165,11 +180,12 @@ class KeyIndex {
 
   CountedTree tree_;
   mutable RecentKeys recent_;
-  std::deque<CountChange> count_log_;  // ascending revisions; creations positive, deletions negative
-  Revision counts_from_ = 0;           // the count log has every change after this revision
+  // The recent creations and deletions of keys in revision order. A deletion is stored with a negated revision.
+  std::deque<CountChange> count_log_;
+  Revision counts_from_ = 0;  // count_log_ contains every creation and deletion after this revision.
   KeptTombstones kept_;
-  std::uint64_t record_bytes_ = 0;  // of the entries' records
-  std::uint64_t entry_bytes_ = 0;   // IndexEntry::memory_bytes
+  std::uint64_t record_bytes_ = 0;  // The total stored size of the records of all entries in the tree.
+  std::uint64_t entry_bytes_ = 0;   // The sum of IndexEntry::memory_bytes() over all entries.
 };
 
 }  // namespace whitewater::kv

@@ -9,7 +9,8 @@
 namespace whitewater::kv {
 namespace {
 
-// The allocator rounds up to 16 bytes, and has four sizes for each power of two.
+// Returns the size that the allocator really uses for a request of `bytes`. It rounds up to a multiple of 16 bytes, and
+// has four size classes for each power of two.
 std::size_t allocated_bytes(std::size_t bytes) {
   const std::size_t step = std::max<std::size_t>(16, std::bit_floor(bytes) / 4);
   return (bytes + step - 1) / step * step;
@@ -17,7 +18,8 @@ std::size_t allocated_bytes(std::size_t bytes) {
 
 }  // namespace
 
-// A short history is a vector. A long one is a deque, which grows and shrinks without copying millions of marks.
+// Holds the marks of a key's older records. A short history is kept in a vector. A long one is kept in a deque, which
+// grows and shrinks without copying millions of marks.
 class IndexEntry::OlderMarks {
  public:
   [[nodiscard]] std::size_t size() const { return many_ ? many_->size() : few_.size(); }

@@ -1,6 +1,7 @@
-// IndexEntry: one key of the index with its history since the last compaction, in one allocation with the key's bytes
-// behind it. Owned by the CountedTree that holds it. An entry is alive (newest record is a put) or dead (newest is a
-// tombstone that a historic read or a watcher may still need). Not a container: KeyIndex keeps its rules.
+// IndexEntry holds one key of the index with its history since the last compaction. The key's bytes follow the object
+// in the same allocation. An entry is "alive" if its newest record is a put. It is "dead" if its newest record is a
+// tombstone, which a historic read or a watcher may still need. The CountedTree that holds the entry owns it, and
+// KeyIndex maintains its invariants.
 #pragma once
 
 #include <algorithm>
@@ -14,8 +15,9 @@
 
 namespace whitewater::kv {
 
-// The size of a value in eleven bits, for the marks of older records and for the quota: the seven leading binary digits,
-// and how many follow them. The others are cut off, at most a sixty-fourth of the size.
+// Encodes the approximate size of a value in eleven bits, for the index's older records and for the quota. The code
+// holds the seven leading binary digits of the size, and the number of digits that follow them. Dropping those digits
+// rounds the size down by at most 1/64.
 class ValueSize {
  public:
   static constexpr std::uint32_t bits = 11;
@@ -39,24 +41,25 @@ struct RecordMark {
   Revision main = 0;
   std::uint32_t sub = 0;
   bool tombstone = false;
-  std::uint16_t value_size = 0;  // a ValueSize
+  std::uint16_t value_size = 0;  // The approximate size of the value, encoded by ValueSize.
 
   [[nodiscard]] RecordId id() const { return {main, sub}; }
 };
 
-// A moment in the history of the store: the end of a revision, or between two changes of one transaction.
+// A point in the store's history at which a read takes place. It is either the end of a revision, or lies between two
+// changes of one transaction.
 struct ReadPoint {
   ReadPoint(Revision revision) : next{revision + 1, 0} {}
   explicit ReadPoint(RecordId first_unseen) : next(first_unseen) {}
 
   [[nodiscard]] bool ends_revision() const { return next.sub == 0; }
-  // The newest revision of which it sees a change.
+  // Returns the newest revision of which at least one change is visible at this point.
   [[nodiscard]] Revision revision() const { return ends_revision() ? next.main - 1 : next.main; }
 
-  RecordId next;  // the first record that it does not see
+  RecordId next;  // The first record that is not visible at this point.
 };
 
-// What a put makes of its key. A tombstone has zeroes.
+// The creation revision and version that a key has after a put. Both are zero for a tombstone.
 struct PutOutcome {
   Revision create_revision = 0;
   std::int64_t version = 0;
@@ -64,7 +67,7 @@ struct PutOutcome {
 
 class IndexEntry {
  public:
-  // Without a record until the first push().
+  // Allocates an entry for `key`. The entry has no record until the first push().
   [[nodiscard]] static IndexEntry* make(std::string_view key);
   static void destroy(IndexEntry* entry);
   IndexEntry(const IndexEntry&) = delete;
@@ -76,7 +79,7 @@ class IndexEntry {
   [[nodiscard]] RecordMark newest_mark() const {
     return {main_, sub_, !is_alive(), static_cast<std::uint16_t>(ValueSize::encode(value_bytes()))};
   }
-  // Of the newest record.
+  // Returns the creation revision and version of the newest record, or zeroes if the key is deleted.
   [[nodiscard]] PutOutcome outcome() const {
     return is_alive() ? PutOutcome{state_.put.create_revision, static_cast<std::int64_t>(state_.put.version)}
                       : PutOutcome{};
@@ -84,53 +87,61 @@ class IndexEntry {
   [[nodiscard]] std::size_t value_bytes() const {
     return is_alive() ? static_cast<std::size_t>(state_.put.value_bytes_high) << low_bits | value_bytes_low_ : 0;
   }
-  // Kept by the LeaseTable, which then need not search for the many keys without a lease.
+  // Returns whether the key is attached to a lease. LeaseTable maintains this flag, so that it can skip its lookup for
+  // the many keys that have no lease.
   [[nodiscard]] bool has_lease() const { return has_lease_ != 0; }
   void set_has_lease(bool has_lease) const { has_lease_ = has_lease ? 1 : 0; }
 
-  // One mark for each record, oldest first.
+  // Returns the number of records in the key's history. Each record has one RecordMark, and mark(0) is the oldest.
   [[nodiscard]] std::size_t mark_count() const;
   [[nodiscard]] RecordMark mark(std::size_t position) const;
   [[nodiscard]] std::size_t marks_upto(ReadPoint at) const;
-  // What one of its records takes in the store, with its name; see ValueSize for how exact that is.
+  // Returns the stored size of the record that `mark` describes, including its id. The value's size is rounded as
+  // ValueSize describes.
   [[nodiscard]] std::size_t stored_bytes(const RecordMark& mark) const {
     return record_size_bytes(mark.tombstone, key_bytes_, ValueSize::decode(mark.value_size));
   }
-  // The record that is the key's state at `at`, if the key is alive there.
+  // Returns the record that holds the key's value at `at`, or nullopt if the key does not exist at that point.
   [[nodiscard]] std::optional<RecordMark> alive_at(ReadPoint at) const {
     if (newest() >= at.next) return alive_earlier(at);
     return is_alive() ? std::optional(newest_mark()) : std::nullopt;
   }
 
-  // With the beginning of the key.
+  // Prefetches the entry and the first bytes of its key into the CPU cache.
   void prefetch() const {
     __builtin_prefetch(this);
     __builtin_prefetch(reinterpret_cast<const char*>(this) + 64);
   }
   void prefetch_history() const { __builtin_prefetch(older_.get()); }
-  // Where the next mark goes. Reads what prefetch_history() has asked for.
+  // Prefetches the memory to which the next older record will be appended. It reads the memory that prefetch_history()
+  // fetches, so call that function first.
   void prefetch_history_end() const;
 
-  // Adds the newest record. Deleting a key allocates nothing, so deletes go on when the index has used up its memory.
+  // Appends the newest record to the key's history. Deleting a key allocates nothing, so deletes still work when the
+  // index has reached its memory limit.
   void push(RecordId id, PutOutcome outcome, std::size_t value_bytes);
-  // `count` is less than mark_count().
+  // Removes the `count` oldest records from the history. `count` must be less than mark_count().
   void drop_oldest(std::size_t count);
-  // With the key and the marks. Follows from their number alone, so it is the same on every member.
+  // Returns the memory that the entry uses, including its key and history. It is computed from the key's length and the
+  // number of records, not from actual capacities, so it is the same on every member.
   [[nodiscard]] std::size_t memory_bytes() const;
 
  private:
   class OlderMarks;
-  // The exact size of the newest value has 24 bits. They lie where there is room, so that an entry stays at 40 bytes.
+  // The exact size of the newest value takes 24 bits. They are split over two bit-fields that had room to spare, so
+  // that an entry stays at 40 bytes.
   static constexpr unsigned low_bits = 10;
   static constexpr unsigned high_bits = 14;
   struct Put {
     Revision create_revision;
-    std::uint64_t version : 64 - high_bits;  // holds version_max
+    std::uint64_t version : 64 - high_bits;  // This width is enough for version_max.
     std::uint64_t value_bytes_high : high_bits;
   };
   union State {
-    Put put;             // while alive
-    RecordMark deleted;  // while dead: the record before the tombstone; main 0: none
+    Put put;  // This member is active while the key exists.
+    // This member is active while the key is deleted. It holds the record before the tombstone, and its `main` is 0 if
+    // there is none.
+    RecordMark deleted;
   };
 
   explicit IndexEntry(std::size_t key_bytes);
@@ -140,14 +151,16 @@ class IndexEntry {
   [[nodiscard]] std::size_t older_count() const;
   void push_older(const RecordMark& mark);
 
-  Revision main_ = 0;  // of the newest record, like sub_ and the size of the value
+  Revision main_ = 0;  // The revision of the newest record. sub_ and the value size also describe that record.
   State state_{.deleted = {}};
-  std::uint32_t sub_ : 31 = 0;  // the records of keys are below record_sub_lease
+  // 31 bits are enough, because the `sub` of a key's record is always below record_sub_lease.
+  std::uint32_t sub_ : 31 = 0;
   std::uint32_t is_alive_ : 1 = 0;
-  std::uint32_t key_bytes_ : 21;  // holds key_bytes_max
+  std::uint32_t key_bytes_ : 21;  // 21 bits are enough for key_bytes_max.
   mutable std::uint32_t has_lease_ : 1 = 0;
   std::uint32_t value_bytes_low_ : low_bits = 0;
-  std::unique_ptr<OlderMarks> older_;  // none for the many keys that are written once
+  // The key's older records. The pointer is null for the many keys that are written only once.
+  std::unique_ptr<OlderMarks> older_;
 };
 
 }  // namespace whitewater::kv

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t forgotten_per_step = 4096;
 
-// Enters records into the indexes, in ascending order, until one makes no sense.
+// Adds stored records to the in-memory indexes in ascending order, and stops at the first invalid record.
 class Replay {
  public:
   Replay(const StoreMeta& meta, LoadedIndexes& loaded) : meta_(meta), loaded_(loaded) {}
@@ -25,7 +25,7 @@ class Replay {
     loaded_.opening.record_bytes += bytes.size();
     return problem_ == nullptr;
   }
-  // After the last record. Returns what is wrong; null: nothing.
+  // Returns a description of what is wrong with the records, or null if they are valid. Call it after the last record.
   [[nodiscard]] const char* problem() const {
     return problem_ != nullptr ? problem_ : loaded_.indexes.leases->check_restored();
   }
@@ -49,7 +49,8 @@ LoadedIndexes scan(const Backend& backend, const StoreMeta& meta) {
   return loaded;
 }
 
-// The backend has finished a compaction since the image was made.
+// Removes the records that the compaction at `compacted` has erased from `keys`. This is needed if the backend finished
+// that compaction after the index image was written.
 void forget_erased(KeyIndex& keys, Revision compacted) {
   keys.kept_tombstones().forget_below(compacted);
   std::string cursor;
@@ -60,7 +61,8 @@ void forget_erased(KeyIndex& keys, Revision compacted) {
   }
 }
 
-// Tells the image of a copy of this store that has gone another way.
+// Returns true if the index entries of the sampled keys match their stored records. This detects an image that was
+// written by a copy of this store whose history has diverged.
 bool do_samples_agree(const Backend& backend, const StoreMeta& meta, const StoreIndexes& indexes,
                       const std::vector<std::string>& samples) {
   return std::ranges::all_of(samples, [&](const std::string& key) {
@@ -76,7 +78,8 @@ bool do_samples_agree(const Backend& backend, const StoreMeta& meta, const Store
   });
 }
 
-// Returns the doubt; null: `loaded` is whole.
+// Fills `loaded` from the index image and the newer records. Returns null on success, or else the reason why the image
+// cannot be used.
 const char* load_with_image(const Backend& backend, ImageFile& file, const StoreMeta& meta, LoadedIndexes& loaded) {
   constexpr const char* misfit = "it does not fit the records";
   ReadImage image = read_image(file, meta, loaded.indexes);
@@ -87,7 +90,8 @@ const char* load_with_image(const Backend& backend, ImageFile& file, const Store
   backend.read_present(image.table_records, [&](std::size_t position, std::string_view bytes) {
     replay.add(image.table_records[position], bytes);
   });
-  // A newer image would not save the reading of these.
+  // Do not count the lease, user and other table records read above, because a startup has to read them even with a
+  // newer image.
   loaded.opening.records = loaded.opening.record_bytes = 0;
   backend.for_each_after(image.point.last(),
                          [&](RecordId id, std::string_view bytes) { return replay.add(id, bytes); });
@@ -107,7 +111,8 @@ LoadedIndexes load_indexes(Backend& backend) {
     LoadedIndexes loaded;
     doubt = load_with_image(backend, *file, meta, loaded);
     if (doubt == nullptr) return loaded;
-    // An image that is newer than the store would seem to fit once the store has caught up, by whatever way.
+    // Remove the rejected image. If it is newer than the store, it would appear valid once the store has caught up,
+    // even with a different history.
     file->remove();
   }
   LoadedIndexes loaded = scan(backend, meta);

@@ -1,5 +1,6 @@
-// Builds what a store keeps in memory from its backend: from the image of the index and the newer records, or on any doubt
-// from all records. The store's thread, while it opens. It waits for the disk.
+// These functions build a store's in-memory indexes from its backend. They use the saved image of the index plus the
+// newer records. If there is any doubt about the image, they read all records instead. They run on the store's thread
+// while it opens, and they wait for the disk.
 #pragma once
 
 #include <optional>
@@ -11,11 +12,13 @@
 
 namespace whitewater::kv {
 
-// How the indexes came to be.
+// Describes how the in-memory indexes were built when the store was opened.
 struct StoreOpening {
-  std::optional<ImagePoint> image;  // that they began with
-  std::string doubt;                // why an image was not used; it is removed. Empty: there was none, or it was used
-  std::uint64_t records = 0;        // that were read, and their size
+  std::optional<ImagePoint> image;  // The point in history of the index image that was loaded, if one was used.
+  // The reason why the index image was rejected and removed. It is empty if there was no image or if the image was
+  // used.
+  std::string doubt;
+  std::uint64_t records = 0;  // The number of records that were read. `record_bytes` is their total size.
   std::uint64_t record_bytes = 0;
 };
 
@@ -24,12 +27,14 @@ struct LoadedIndexes {
   StoreOpening opening;
 };
 
-// Throws StoreDamage when records cannot be read or make no sense. Beside an unfinished compaction, indexes from an image
-// may name obsolete records that the backend has erased already.
+// Builds the in-memory indexes from `backend`. Throws StoreDamage if records cannot be read or are inconsistent. If a
+// compaction is unfinished, indexes that come from an image may list obsolete records that the backend has already
+// erased.
 [[nodiscard]] LoadedIndexes load_indexes(Backend& backend);
 
-// What is wrong with the indexes if the backend has held this record of a key while its meta record was `meta`; null:
-// nothing. A compaction may have had the index forget records up to `history_start`.
+// Checks that the indexes agree with `record`, a key's record that the backend held when its meta record was `meta`.
+// Returns a description of the mismatch, or null if there is none. The check allows for a compaction having dropped
+// records up to `history_start` from the index.
 [[nodiscard]] const char* check_indexed(const StoreIndexes& indexes, Revision history_start, const StoreMeta& meta,
                                         RecordId id, const RecordView& record);
 

@@ -1,6 +1,7 @@
-// KeptTombstones: tombstones that are still in the backend, and whose keys have left the index. A watch may begin at
-// the compacted revision, so the tombstones of that revision stay until the next compaction. No read needs their keys.
-// If these stayed in the index, "delete everything, then compact" would free no memory. Owned by KeyIndex; pure.
+// KeptTombstones tracks the tombstones that are still in the backend although their keys have been removed from the
+// index. A watch may start at the compacted revision, so the tombstones of that revision must stay until the next
+// compaction. No read needs their keys. If the keys stayed in the index, deleting everything and then compacting would
+// free no memory. KeyIndex owns this object, which does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,22 +16,23 @@ namespace whitewater::kv {
 
 class KeptTombstones {
  public:
-  // So many with consecutive names, and what they take together.
+  // Adds `count` tombstones with consecutive ids that start at `first`. `record_bytes` is their total size.
   void add(RecordId first, std::uint64_t record_bytes, std::uint32_t count = 1);
-  // Calls that would add() them all again.
+  // Calls `visit` for each run of consecutive tombstones. Passing the same values to add() would rebuild this object.
   void for_each(
       const std::function<void(RecordId first, std::uint32_t count, std::uint64_t record_bytes)>& visit) const;
-  // Up to `count_max` of the revisions below `compacted`, in the order in which forget() takes them.
+  // Returns up to `count_max` tombstones whose revision is below `compacted`, in the order that forget() expects.
   [[nodiscard]] std::vector<RecordId> obsolete(Revision compacted, std::size_t count_max) const;
-  // The backend has erased what obsolete() returned.
+  // Removes `ids` after the backend has erased them. They must be a result of obsolete().
   void forget(std::span<const RecordId> ids);
-  // The backend has erased all of the revisions below `compacted`. The time does not depend on their count, which an
-  // image only claims.
+  // Removes all tombstones whose revision is below `compacted`, after the backend has erased them. The running time
+  // does not depend on the number of tombstones, because that number may come unverified from an index image.
   void forget_below(Revision compacted);
 
-  // Zero when there is none.
+  // Returns the revision of the newest tombstone, or zero if there are no tombstones.
   [[nodiscard]] Revision newest_revision() const { return revisions_.empty() ? 0 : revisions_.rbegin()->first; }
-  // A revision counts in full until its last tombstone is forgotten.
+  // Returns the total size of the tombstones. All tombstones of a revision are counted until the last of them has been
+  // removed.
   [[nodiscard]] std::uint64_t record_bytes() const { return record_bytes_; }
 
  private:
@@ -39,7 +41,8 @@ class KeptTombstones {
     std::uint32_t end = 0;
   };
   struct OfRevision {
-    std::vector<Subs> runs;  // the deletion of a range is one run
+    // Runs of consecutive sub-revisions. The tombstones of one range deletion form a single run.
+    std::vector<Subs> runs;
     std::uint64_t record_bytes = 0;
   };
 

@@ -41,7 +41,8 @@ LeaseTable::Entry& LeaseTable::entry_of(LeaseId id) {
 
 std::uint64_t LeaseTable::memory_bytes() const {
   constexpr std::uint64_t lease_bytes = 320;
-  constexpr std::uint64_t attachment_bytes = 96;  // a node in Entry::keys and one in attached_
+  // An attached key takes one node in Entry::keys and one node in attached_.
+  constexpr std::uint64_t attachment_bytes = 96;
   return leases_.size() * lease_bytes + attached_.size() * attachment_bytes;
 }
 

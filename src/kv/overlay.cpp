@@ -13,8 +13,8 @@ namespace {
 
 constexpr std::size_t run_tombstones_max = 1024;
 
-// Leaves out of both lists what a group would write and erase. What is erased and not older than the first record of the
-// group is in the group itself.
+// Removes the records that the same group both writes and erases from `writes` and `erases`. An erased id that is not
+// older than the group's first write must belong to a record of this group.
 void drop_short_lived(std::vector<RecordWrite>& writes, std::vector<RecordId>& erases) {
   if (writes.empty() || erases.empty()) return;
   std::sort(erases.begin(), erases.end());
@@ -128,7 +128,8 @@ KeyValue RecordOverlay::read_key_value(RecordId id, Caching caching) const {
 
 void RecordOverlay::for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const {
   bool is_wanted = true;
-  // Whoever follows the store closely finds what is new here alone.
+  // Skip the backend if it has nothing after `after`, which is the usual case for a reader that is nearly up to date.
+  // Otherwise advance `after` with each record, so that no record is visited in both the backend and the overlay.
   if (after < RecordId{backend_.meta().current, record_sub_meta}) {
     const auto visit_persisted = [&](RecordId id, std::string_view bytes) {
       after = id;  // a group that is being written may be in both
@@ -170,7 +171,7 @@ StoreMeta RecordOverlay::meta_of(const PendingEntry& entry) const {
 
 void RecordOverlay::gather_group(Index durable, GroupLimits limits) {
   WW_ASSERT(!write_);
-  group_ = {};  // a write that has thrown leaves its group behind
+  group_ = {};  // Reset the group, because a write that threw an exception leaves the previous one in place.
   auto& [writes, erases, tombstones, entry_count, memory_bytes] = group_;
   std::size_t group_bytes = 0;
   auto run = runs_.begin();

@@ -1,6 +1,6 @@
-// RecordOverlay: records that are applied and not yet in the backend, and reads that see both. Owned by the Store. A
-// record enters when its transaction executes, and moves to the backend when the log entry that made it is durable in
-// this member's own log: otherwise a crash could leave a state machine that is ahead of its log.
+// RecordOverlay holds the records that have been applied but are not yet in the backend, and serves reads that see
+// both. A record is added when its transaction executes. It moves to the backend only after its log entry is durable in
+// this member's own log. Otherwise a crash could leave the state machine ahead of its log. The Store owns the overlay.
 #pragma once
 
 #include <cstdint>
@@ -21,68 +21,80 @@ class RecordOverlay {
  public:
   explicit RecordOverlay(Backend& backend) : backend_(backend), persisted_(backend.records()) {}
 
-  // `id` is newer than every record so far.
+  // Adds a record. `id` must be newer than every record so far.
   void add(RecordId id, std::string bytes);
-  // The same for a deletion, which takes a pointer here. The index keeps the key until a compaction of this revision is
-  // in the backend.
+  // Adds a tombstone for `key`. `id` must be newer than every record so far. The overlay stores only a pointer to
+  // `key`. That is safe because the index keeps the key until a compaction of this revision has reached the backend.
   void add_tombstone(RecordId id, const IndexEntry& key);
-  // A lease's record, here or in the backend, is not needed any more once the present entry is in the backend.
+  // Schedules the record `id` to be erased when the current log entry is written to the backend. It must be a non-key
+  // record, such as a lease, and may be in the overlay or in the backend.
   void erase(RecordId id);
-  // After the last record of an entry that is not one whole revision, which a bulk write needs. Its size is bounded.
+  // Prevents the current log entry from being written as a bulk write, which requires exactly one complete revision.
+  // Call it after the last record of an entry that does not meet that requirement. The size of such an entry must be
+  // bounded.
   void forbid_bulk_write() { applying_.changes_keys = false; }
-  // The sum of the digests of what was added and erased since the last end_entry().
+  // Returns the sum of the digests of the records that were added and erased since the last end_entry().
   [[nodiscard]] std::uint64_t entry_digest() const { return applying_.digest; }
-  // The entry `meta.applied` is applied; everything added and erased since the last call is its work.
+  // Marks the log entry `meta.applied` as fully applied. Everything that was added or erased since the previous call
+  // belongs to that entry.
   void end_entry(StoreMeta meta);
 
-  // The bytes of every id, each of which exists here or in the backend; in any order, with its position in `ids`.
-  // A StoreDamage that `visit` throws for a record of the backend is noted there, also in for_each_after().
+  // Calls `visit` for each id, in any order, with its position in `ids` and the record's bytes. Each record must exist
+  // in the overlay or in the backend. If `visit` throws StoreDamage for a record from the backend, the damage is also
+  // reported to the backend. for_each_after() does the same.
   void read(std::span<const RecordId> ids, Caching caching,
             const std::function<void(std::size_t, std::string_view)>& visit) const;
   [[nodiscard]] const std::shared_ptr<const RecordSource>& persisted() const { return persisted_; }
-  // The record is not in the backend yet.
+  // Returns true if the record is still in the overlay and must be read from there, not from the backend.
   [[nodiscard]] bool holds(RecordId id) const { return !runs_.empty() && runs_.front().id <= id; }
   [[nodiscard]] KeyValue read_key_value(RecordId id, Caching caching = Caching::fill) const;
-  // The next records that move to the backend go into its cache too.
+  // Makes the next `records_cached_ahead` records that move to the backend go into its record cache as well.
   void cache_next_records() const { records_to_cache_ = records_cached_ahead; }
-  // The records after `after`, here and in the backend, in ascending order, until `visit` returns false.
+  // Visits the records after `after` from both the backend and the overlay in ascending order, until `visit` returns
+  // false.
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const;
 
-  // Moves one group of whole entries up to `durable` into the backend, or a part of an entry that is larger than a
-  // group. True when it could go on at once; false when nothing is left, or the backend is not ready.
-  // A group that may be refused goes to the backend's own thread, if there is one, and stays here until the next call.
+  // Moves one group of complete log entries, up to the index `durable`, into the backend. If an entry is larger than a
+  // group, it moves one part of that entry. Returns true if more can be moved immediately, and false if nothing is left
+  // or the backend is not ready.
+  //
+  // In `may_refuse` mode, the group is written on the backend's write thread if there is one. The group then stays in
+  // the overlay until the next call.
   bool persist_some(Index durable, WriteMode mode, GroupLimits limits);
-  // Waits for such a group, so that the backend may be used otherwise. True when there was one, and it is written.
+  // Waits for the background write that persist_some() may have started, so that the backend is free for other uses.
+  // Returns true if there was such a write and it succeeded.
   bool finish_write();
-  // A large entry is on its way. The backend takes no other write meanwhile.
+  // Returns true while a large entry is being written in parts. The backend accepts no other write during that time.
   [[nodiscard]] bool is_in_bulk_write() const { return bulk_ != nullptr; }
-  // So many entries or bytes wait that are not on their way yet.
+  // Returns true if at least `entries` log entries or at least `bytes` bytes are waiting for the backend. The group
+  // that is currently being written is not counted.
   [[nodiscard]] bool has_waiting(std::size_t entries, std::size_t bytes) const {
     return entries_.size() - group_.entry_count >= entries || bytes_ - group_.memory_bytes >= bytes;
   }
-  // In memory, without such an entry.
+  // Returns the memory that the pending entries use, excluding an entry whose bulk write is in progress.
   [[nodiscard]] std::size_t bytes() const { return bytes_ - (bulk_ ? entries_.front().memory_bytes : 0); }
 
  private:
   static constexpr std::size_t records_cached_ahead = 4096;
 
-  // One record, or tombstones with consecutive ids.
+  // Holds either a single encoded record, or a series of tombstones with consecutive ids.
   struct Run {
-    RecordId id;  // of the first
+    RecordId id;  // The id of the run's first record.
     std::string bytes;
     std::vector<const IndexEntry*> deleted;
 
     [[nodiscard]] std::uint32_t count() const {
       return deleted.empty() ? 1 : static_cast<std::uint32_t>(deleted.size());
     }
-    // A tombstone is encoded into `buffer`.
+    // Returns the record at `position` in the run. A tombstone is encoded into `buffer`, and the result then points
+    // into that buffer.
     [[nodiscard]] RecordWrite record(std::uint32_t position, std::string& buffer) const;
   };
   struct PendingEntry {
     StoreMeta meta;
     std::size_t run_count = 0;
     std::size_t record_count = 0;
-    std::size_t record_bytes = 0;  // as the backend gets them
+    std::size_t record_bytes = 0;  // The size of the entry's records in the form that the backend receives.
     std::size_t memory_bytes = 0;
     std::uint64_t digest = 0;
     bool changes_keys = false;
@@ -92,7 +104,8 @@ class RecordOverlay {
       return changes_keys && (record_count > limits.records || record_bytes > limits.bytes);
     }
   };
-  // The first entries, as the backend gets them. It points into their runs.
+  // The oldest pending entries, converted into one write for the backend. `writes` points into the runs of those
+  // entries.
   struct Group {
     std::vector<RecordWrite> writes;
     std::vector<RecordId> erases;
@@ -105,7 +118,7 @@ class RecordOverlay {
   void read_persisted(std::span<const RecordId> ids, Caching caching, const RecordSource::Visit& visit) const;
   void begin_run(RecordId id, std::string bytes);
   void note_record(RecordId id, std::size_t record_bytes, std::size_t memory_bytes);
-  // The last run that begins at or before `id`, else the first.
+  // Returns the last run that starts at or before `id`, or the first run if there is none.
   [[nodiscard]] std::deque<Run>::const_iterator run_at(RecordId id) const;
   void visit_after(RecordId after, const Visit& visit) const;
   [[nodiscard]] StoreMeta meta_of(const PendingEntry& entry) const;
@@ -118,15 +131,17 @@ class RecordOverlay {
 
   Backend& backend_;
   std::shared_ptr<const RecordSource> persisted_;
-  std::deque<Run> runs_;              // ascending
-  std::deque<PendingEntry> entries_;  // their runs are a prefix of runs_
-  PendingEntry applying_;             // has the other runs
+  std::deque<Run> runs_;              // All records of the overlay, in ascending order of id.
+  std::deque<PendingEntry> entries_;  // The fully applied log entries. Their runs form a prefix of runs_.
+  // The log entry that is being applied. The runs at the end of runs_ that no finished entry owns belong to it.
+  PendingEntry applying_;
   std::size_t bytes_ = 0;
   mutable std::size_t records_to_cache_ = 0;
-  Group group_;                             // while it is written
-  std::unique_ptr<BackgroundWrite> write_;  // of group_; it ends before what it reads
-  std::unique_ptr<BulkWrite> bulk_;         // of the first entry
-  RecordId bulk_upto_;                      // the last record that it has
+  Group group_;  // The group that is currently being written to the backend, if any.
+  // The background write of group_. It is declared after the data that it reads, so that it is destroyed first.
+  std::unique_ptr<BackgroundWrite> write_;
+  std::unique_ptr<BulkWrite> bulk_;  // The bulk write of entries_.front(), if one is in progress.
+  RecordId bulk_upto_;               // The last record that was added to bulk_.
 };
 
 }  // namespace whitewater::kv

@@ -1,5 +1,7 @@
-// PieceBuilder: makes one RecordPiece of what a backend finds, for every kind of Remains. It keeps the piece within its
-// bounds, and turns a record that makes no sense into a hole. Pure; owned by one call of Remains::read.
+// PieceBuilder assembles one RecordPiece (a batch of consecutive records) from what a possibly damaged backend can
+// read. Every implementation of Remains uses it. It keeps the piece within its id range and size limit, and reports an
+// invalid record as a hole, which is a range of unreadable ids. It does no I/O, and lives for one call of
+// Remains::read.
 #pragma once
 
 #include <cstddef>
@@ -9,25 +11,27 @@
 
 namespace whitewater::kv {
 
-// The name right before `id`, which is behind RecordId{}.
+// Returns the id immediately before `id`, which must be greater than RecordId{}.
 [[nodiscard]] RecordId name_before(RecordId id);
 
 class PieceBuilder {
  public:
-  // The arguments of Remains::read. `meta` outlives the builder.
+  // `after`, `upto` and `bytes_max` are the arguments of Remains::read. `meta` must outlive the builder.
   PieceBuilder(const StoreMeta& meta, RecordId after, RecordId upto, std::size_t bytes_max);
 
-  // The next record behind position(). False: the piece has ended before it.
+  // Adds the next record, whose id must be after position(). Returns false if the piece has ended, either before this
+  // record or with it.
   bool add(RecordId id, std::string_view bytes);
-  // There is no further record up to here.
+  // Advances position() to `id`. The caller asserts that there are no further records up to and including `id`.
   void skip_to(RecordId id);
-  // (position(), last] cannot be read. This ends the piece.
+  // Marks the ids in (position(), last] as unreadable, and ends the piece.
   void end_with_hole(RecordId last);
 
-  // Every record up to here is in the piece.
+  // Returns the id up to which the piece contains every record.
   [[nodiscard]] RecordId position() const { return piece_.upto; }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
-  // What is wrong with the record that has become the hole; null: there is none.
+  // Returns the reason why add() rejected a record as invalid and ended the piece with a hole. Returns null if it
+  // rejected none.
   [[nodiscard]] const char* problem() const { return problem_; }
   [[nodiscard]] RecordPiece take();
 

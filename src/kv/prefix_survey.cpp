@@ -11,10 +11,12 @@ namespace whitewater::kv {
 namespace {
 
 constexpr double dominant_share = 0.9;
-// Of a longer history so many records stand for the others, so that one key does not hold up the reactor.
+// For a key with a longer history, only about this many records are sampled and the rest is extrapolated, so that one
+// key cannot stall the reactor thread.
 constexpr std::size_t measured_marks_max = 1024;
 
-// By the rounded size of the value, which is all that the index keeps of an older record.
+// Returns the usage of one record, based on the rounded size of its value. The index keeps only that rounded size for
+// older records.
 KeyUsage rounded_usage(const IndexEntry& entry, const RecordMark& mark) {
   return mark.tombstone ? KeyUsage() : KeyUsage::of_pair(entry.key().size(), ValueSize::decode(mark.value_size));
 }
@@ -67,12 +69,14 @@ PrefixTally PrefixSurvey::tally_of(const IndexEntry& entry, WorkBudget& budget) 
   return tally;
 }
 
-// A key counts with the head of its record, so that many empty keys weigh too.
+// Returns the scores for size, growth and load. The growth includes the record header of each key, so that many keys
+// with empty values also count.
 PrefixSurvey::Scores PrefixSurvey::scores_of(const PrefixTally& tally) const {
   constexpr auto head_bytes = static_cast<std::int64_t>(record_size_bytes(false, 0, 0));
   const double minutes = std::chrono::duration<double, std::ratio<60>>(order_.window).count();
   const double writes_per_minute = minutes > 0 ? static_cast<double>(tally.writes) / minutes : 0;
-  // One call may store many records, and the end of a lease stores some without a call.
+  // Use the larger of the write requests and the stored records per minute. One request may store many records, and an
+  // expiring lease stores records without any request.
   CallLoad load = tally.per_minute;
   load.tried_writes = std::max(load.tried_writes, static_cast<std::uint64_t>(std::ceil(writes_per_minute)));
   return {static_cast<double>(tally.stored_bytes),

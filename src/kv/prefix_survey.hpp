@@ -1,7 +1,10 @@
-// PrefixSurvey: finds the prefixes that are largest, grow fastest and are busiest, by one walk over the index. It reads no
-// value. A prefix ends with "/" or ":", and holds the sum of all below it, as a folder does in `du`. A prefix is left out
-// of a ranking where one longer prefix makes up nine tenths of it, so the first row is as exact as it can be.
-// Its memory is bounded. Pure; the store's thread. The store may change between two steps.
+// PrefixSurvey finds the key prefixes that are largest, grow fastest and are busiest. It walks the index once and reads
+// no values. A prefix ends with "/" or ":", and its totals include all keys under it, like a folder in `du`. A prefix
+// is omitted from a ranking if one longer prefix accounts for at least 90% of it, so the first row is as specific as
+// possible.
+//
+// The survey uses bounded memory, does no I/O, and runs on the store's thread. The store may change between two steps
+// of the walk.
 #pragma once
 
 #include <array>
@@ -17,29 +20,32 @@
 namespace whitewater::kv {
 
 struct SurveyOrder {
-  std::string prefix{};  // only keys that begin with it
+  std::string prefix{};  // Only keys that start with this prefix are counted.
   std::size_t rows_max = 10;
-  // Growth and writes count from this revision, which was current so long ago. No time: they are not counted.
+  // Growth and writes are counted from the revision `since`, which was the current revision `window` ago. If `window`
+  // is zero, they are not counted.
   Revision since = 0;
   base::Duration window{0};
-  std::vector<KeyLoad> loads{};  // in any order
+  std::vector<KeyLoad> loads{};  // The request rates of individual keys, in any order.
 };
 
 class PrefixSurvey {
  public:
-  static constexpr std::size_t prefix_bytes_max = 256;  // longer ones are not told apart
+  // Only this many leading bytes of a key are split into prefixes.
+  static constexpr std::size_t prefix_bytes_max = 256;
 
   explicit PrefixSurvey(SurveyOrder order);
 
-  // False when the budget was not enough.
+  // Continues the walk over `index`. Returns true if the walk is complete, and false if the budget ran out first.
   [[nodiscard]] bool walk_some(const KeyIndex& index, WorkBudget& budget);
-  // Once the walk has ended.
+  // Returns the result. Call it only after walk_some() has returned true.
   [[nodiscard]] PrefixRankings take_rankings();
 
  private:
-  using Scores = std::array<double, 3>;  // by which the three rankings are ordered
+  // The scores for size, growth and load, by which the three rankings are sorted.
+  using Scores = std::array<double, 3>;
   struct Folder {
-    std::size_t prefix_bytes = 0;  // of path_
+    std::size_t prefix_bytes = 0;  // The length of this folder's prefix, which is the start of path_.
     PrefixTally tally;
     Scores best_child{};
   };
@@ -47,15 +53,15 @@ class PrefixSurvey {
   [[nodiscard]] PrefixTally tally_of(const IndexEntry& entry, WorkBudget& budget) const;
   [[nodiscard]] Scores scores_of(const PrefixTally& tally) const;
   void add_next_load();
-  // Keys come in ascending order.
+  // Adds `tally` to the prefixes of `key`. Keys must be added in ascending order.
   void add(std::string_view key, const PrefixTally& tally);
   void close_folder();
 
   SurveyOrder order_;
   std::size_t next_load_ = 0;
   std::string cursor_;
-  std::string path_;             // the prefix of the innermost open folder
-  std::vector<Folder> folders_;  // that are open, the outermost first
+  std::string path_;  // The longest prefix whose keys are still being counted. It belongs to folders_.back().
+  std::vector<Folder> folders_;  // The nested prefixes whose keys are still being counted, from shortest to longest.
   std::array<std::vector<PrefixRow>, 3> rankings_;
 };
 

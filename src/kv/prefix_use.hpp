@@ -1,4 +1,5 @@
-// What the keys of a prefix take and do, as quotas and `whitewater top` count it. Plain data; any thread.
+// These types describe the size and the request load of the keys under a prefix, as quotas and `whitewater top` count
+// them. They are plain data, and any thread may use them.
 #pragma once
 
 #include <algorithm>
@@ -10,10 +11,10 @@
 
 namespace whitewater::kv {
 
-// Of the keys that are alive, or a change of that.
+// The number and size of a set of existing keys, or a change in those two figures.
 struct KeyUsage {
   std::int64_t keys = 0;
-  std::int64_t bytes = 0;  // of the keys and their values
+  std::int64_t bytes = 0;  // The total size of the keys and their values.
 
   [[nodiscard]] static KeyUsage of_pair(std::size_t key_bytes, std::size_t value_bytes) {
     return {1, static_cast<std::int64_t>(key_bytes + value_bytes)};
@@ -34,9 +35,11 @@ struct QuotaUse {
 
   Quota quota;
   KeyUsage used{};
-  std::uint64_t refusals = 0;  // since this member has opened its store
+  // The number of requests that this quota has rejected since this member opened its store.
+  std::uint64_t refusals = 0;
 
-  // Of the limit that is nearer; 1: it is reached.
+  // Returns the used fraction of the key limit or the byte limit, whichever is higher. A result of 1 means that the
+  // limit is reached.
   [[nodiscard]] double ratio() const {
     const auto of = [](std::int64_t count, std::uint64_t limit) {
       if (limit == Quota::no_limit) return 0.0;
@@ -45,7 +48,7 @@ struct QuotaUse {
     return std::max(of(used.keys, quota.keys_max), of(used.bytes, quota.bytes_max));
   }
   [[nodiscard]] bool is_near() const { return ratio() >= warning_ratio; }
-  // Not even one more key of the average size fits.
+  // Returns true if one more key of average size would exceed the quota.
   [[nodiscard]] bool is_reached() const {
     const std::int64_t average_bytes = used.keys == 0 ? 1 : used.bytes / used.keys;
     return static_cast<std::uint64_t>(used.keys) >= quota.keys_max ||
@@ -53,13 +56,13 @@ struct QuotaUse {
   }
 };
 
-// What clients ask of some keys.
+// The load that client requests put on a set of keys.
 struct CallLoad {
   std::uint64_t reads = 0;
-  std::uint64_t tried_writes = 0;  // also those that fail or are refused
-  std::uint64_t bytes = 0;         // of the pairs that are read, or are to be written
+  std::uint64_t tried_writes = 0;  // The number of writes, including those that fail or are rejected.
+  std::uint64_t bytes = 0;         // The size of the key-value pairs that are read or submitted for writing.
 
-  // Roughly the CPU time, in reads of a small key.
+  // Estimates the CPU time of this load. The unit is one read of a small key.
   [[nodiscard]] double cost() const {
     constexpr double reads_per_write = 3;
     constexpr double bytes_per_read = 4096;
@@ -74,7 +77,7 @@ struct CallLoad {
   bool operator==(const CallLoad&) const = default;
 };
 
-// A range counts for the key at which it begins.
+// The request load on one key. A request for a range is attributed to the range's start key.
 struct KeyLoad {
   std::string key;
   CallLoad per_minute;
@@ -83,9 +86,9 @@ struct KeyLoad {
 
 struct PrefixTally {
   KeyUsage alive;
-  std::uint64_t stored_bytes = 0;  // of all records, as the store's own quota counts them
-  KeyUsage growth;                 // since an earlier revision
-  std::uint64_t writes = 0;        // since that revision
+  std::uint64_t stored_bytes = 0;  // The size of all records, including history, as the store's size quota counts it.
+  KeyUsage growth;                 // The change in `alive` since the start of the measured period.
+  std::uint64_t writes = 0;        // The number of puts and deletions since the start of the measured period.
   CallLoad per_minute;
 
   void operator+=(const PrefixTally& more) {
@@ -100,10 +103,10 @@ struct PrefixTally {
 struct PrefixRow {
   std::string prefix;
   PrefixTally tally;
-  double score = 0;  // by which its list is ordered
+  double score = 0;  // The value by which the row's ranking is sorted.
 };
 
-// In each list the first row has most.
+// The prefixes ranked by size, growth and load. Each list is sorted by descending score.
 struct PrefixRankings {
   PrefixTally total;
   std::vector<PrefixRow> largest;
