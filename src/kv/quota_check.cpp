@@ -17,7 +17,7 @@ std::optional<OverQuota::Measure> QuotaCheck::Growth::excess() const {
 void QuotaCheck::add(const PutRequest& put) {
   QuotaTable::Entry* innermost = quotas_.innermost(put.key);
   if (innermost == nullptr) return;
-  // Nested transactions can put a key twice.
+  // Nested transactions can put a key twice, so `put_keys_` remembers each key's usage after its previous put.
   KeyUsage& taken = put_keys_.try_emplace(put.key, usage_of(index_.find(put.key))).first->second;
   if (put.ignore_value) return;
   const KeyUsage before = std::exchange(taken, KeyUsage::of_pair(put.key.size(), put.value.size()));
@@ -49,7 +49,8 @@ bool QuotaCheck::check_some(WorkBudget& budget) {
   return true;
 }
 
-// Only as long as the puts exceed the quota. The cursor never goes back, so a key in two ranges counts once.
+// Subtracts the keys that the entry deletes from `growth`, and stops as soon as the quota is no longer exceeded.
+// Returns false if the budget ran out first. The cursor never moves back, so a key in two deleted ranges counts once.
 bool QuotaCheck::subtract_deletes(Growth& growth, WorkBudget& budget) {
   const std::string& prefix = growth.entry->quota.prefix;
   for (const KeySpan& span : deletes_) {

@@ -1,6 +1,9 @@
-// QuotaCheck: whether the writes of one entry stay within the quotas, before any of them is made. Only their sum counts, so a
-// transaction that deletes as much as it adds passes. A quota that is exceeded refuses only what adds to the measure that
-// is exceeded. Pure and deterministic, however it is sliced. Lives while one Txn is applied.
+// QuotaCheck checks whether the writes of one log entry stay within the quotas, before any of them is applied. Only
+// their net effect counts, so a transaction that deletes as much as it adds passes. A quota whose limit on keys or
+// bytes is already exceeded refuses only writes that increase that measure further.
+//
+// The class does no I/O, and its result does not depend on how the work is split into calls. It lives while one Txn is
+// applied.
 #pragma once
 
 #include <map>
@@ -16,15 +19,19 @@ namespace whitewater::kv {
 
 class QuotaCheck {
  public:
-  // Neither changes until the check has ended.
+  // `quotas` and `index` must not change until the check has finished.
   QuotaCheck(QuotaTable& quotas, const KeyIndex& index) : quotas_(quotas), index_(index) {}
 
-  // The writes in their order, before check_some(). The requests outlive it.
+  // Adds a write to the check. Add all writes in their order before calling check_some(). The requests must outlive
+  // this object.
   void add(const PutRequest& put);
   void add(const DeleteRangeRequest& erase);
-  // False when the budget was not enough. Once it has ended, it looks at nothing any more.
+  // Continues the check, and returns false if the budget ran out before it finished. After the check has finished,
+  // further calls read neither the quotas nor the index.
   [[nodiscard]] bool check_some(WorkBudget& budget);
-  // Afterwards. Of several quotas it names the one with the longest prefix, for the first key that is put.
+  // Returns the quota that the writes would exceed, if any, once check_some() has returned true. If they exceed
+  // several, it takes the first put key that is under an exceeded quota, and returns that key's exceeded quota with the
+  // longest prefix.
   [[nodiscard]] const std::optional<OverQuota>& refusal() const { return refusal_; }
 
  private:
@@ -39,11 +46,11 @@ class QuotaCheck {
 
   QuotaTable& quotas_;
   const KeyIndex& index_;
-  std::map<std::string_view, KeyUsage> put_keys_;  // with what each takes after its last put
-  std::vector<KeySpan> deletes_;                   // by their first keys
+  std::map<std::string_view, KeyUsage> put_keys_;  // The keys that are put, each with its usage after its last put.
+  std::vector<KeySpan> deletes_;                   // The deleted key ranges, sorted by their first key.
   std::vector<Growth> growths_;
-  std::size_t next_ = 0;  // of them
-  std::string cursor_;    // the deleted keys before it are subtracted from that one
+  std::size_t next_ = 0;  // The index in `growths_` of the next quota to check.
+  std::string cursor_;    // The deleted keys before this key have already been subtracted from `growths_[next_]`.
   std::optional<OverQuota> refusal_;
 };
 

@@ -20,7 +20,8 @@ KeyUsage count_all(const KeyIndex& index, const std::string& prefix) {
   return count.used();
 }
 
-// Linear, so that the digest follows a change of the use by one addition. The factors are odd.
+// Returns a digest of a quota's usage. The function is linear, so the table's digest can follow a change in usage with
+// one addition. The factors are odd.
 std::uint64_t use_digest(KeyUsage used) {
   return static_cast<std::uint64_t>(used.keys) * 0xd6e8feb86659fd93ULL +
          static_cast<std::uint64_t>(used.bytes) * 0xa0761d6478bd642fULL;
@@ -52,7 +53,8 @@ const QuotaTable::Entry* QuotaTable::find(std::string_view prefix) const {
   return found != entries_.end() && found->quota.prefix == prefix ? &*found : nullptr;
 }
 
-// Each prefix of the key is also a prefix of the last quota that does not sort behind the key.
+// The search starts at the last quota that does not sort after `key`, and follows the `outer` links. This finds every
+// match, because any quota prefix that matches `key` is also a prefix of that quota's prefix.
 QuotaTable::Entry* QuotaTable::innermost(std::string_view key) {
   const auto after = std::ranges::upper_bound(entries_, key, {}, prefix_of);
   Entry* entry = after == entries_.begin() ? nullptr : &*std::prev(after);

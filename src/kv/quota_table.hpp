@@ -1,6 +1,6 @@
-// QuotaTable: the limits by prefix, each with what its keys take now. That use is not stored: it follows from the index, so
-// it is the same on every member at each entry of the log. Owned by the Store and used on its thread. Pure and
-// deterministic. Whether a write is refused is QuotaCheck's decision.
+// QuotaTable holds the quotas by key prefix, each with the current usage of its keys. The usage is not persisted. It is
+// derived from the key index, so it is the same on every member at each log entry. The Store owns the table and uses it
+// on its own thread. The class is deterministic and does no I/O. QuotaCheck decides whether a write is refused.
 #pragma once
 
 #include <cstddef>
@@ -14,12 +14,12 @@
 
 namespace whitewater::kv {
 
-// Adds up the keys of one prefix, in slices. No key may change meanwhile.
+// Adds up the usage of all keys with one prefix, over several calls. No key may change between the calls.
 class UsageCount {
  public:
   explicit UsageCount(const std::string& prefix) : prefix_(prefix), cursor_(prefix) {}
 
-  // False when the budget was not enough.
+  // Continues counting, and returns false if the budget ran out before all keys were counted.
   [[nodiscard]] bool count_some(const KeyIndex& index, WorkBudget& budget);
   [[nodiscard]] KeyUsage used() const { return used_; }
 
@@ -29,14 +29,14 @@ class UsageCount {
   KeyUsage used_;
 };
 
-// Nothing for a key that is not alive, and for null.
+// Returns the quota usage of a key. The usage is zero if the key is deleted or `entry` is null.
 [[nodiscard]] KeyUsage usage_of(const IndexEntry* entry);
 
 class QuotaTable {
  public:
   struct Entry : QuotaUse {
     RecordId record;
-    Entry* outer = nullptr;  // the quota with the longest prefix of this one's
+    Entry* outer = nullptr;  // The closest enclosing quota (the longest prefix of this quota's prefix), or null.
   };
 
   QuotaTable() = default;
@@ -45,23 +45,25 @@ class QuotaTable {
   QuotaTable& operator=(const QuotaTable&) = delete;
 
   [[nodiscard]] bool empty() const { return entries_.empty(); }
-  // In the order of their prefixes. Entries move at each set() and remove().
+  // Returns all quotas, sorted by prefix. set() and remove() invalidate pointers to the entries.
   [[nodiscard]] std::span<const Entry> all() const { return entries_; }
-  // Null when there is none.
+  // Returns the quota with exactly this prefix, or null if there is none.
   [[nodiscard]] const Entry* find(std::string_view prefix) const;
-  // The quota with the longest prefix of this key; null: none. `outer` leads to the key's other quotas.
+  // Returns the quota with the longest prefix that matches `key`, or null if none matches. Entry::outer links to the
+  // other quotas that apply to the key.
   [[nodiscard]] Entry* innermost(std::string_view key);
 
   void set(const Quota& quota, KeyUsage used, RecordId record);
   void remove(std::string_view prefix);
 
-  // A record of a store that is being opened. Returns what is wrong with it; null: nothing.
+  // Adds a quota record while the store is being opened. Returns a description of the problem if the record is invalid,
+  // and null otherwise.
   [[nodiscard]] const char* restore(const Quota& quota, RecordId id);
-  // After the last record.
+  // Computes the usage of every quota from `index`. Call it after all records of the store have been restored.
   void count_restored(const KeyIndex& index);
-  // Of the records, their names, and the use. Zero without quotas.
+  // Returns a digest of the quota records, their ids and their usage. It is zero if there are no quotas.
   [[nodiscard]] std::uint64_t digest() const { return digest_; }
-  // Adds a change of one key to all its quotas.
+  // Adds the change in one key's usage to `innermost` and to every quota that encloses it.
   void add_use(Entry* innermost, KeyUsage change);
   void check_basic(const KeyIndex& index) const;
 

@@ -10,7 +10,7 @@ namespace whitewater::kv {
 namespace {
 
 constexpr std::size_t no_limit = std::numeric_limits<std::size_t>::max();
-// About what a pair takes in an answer beside its key and its value.
+// The approximate encoded size of a key-value pair in a response, not counting its key and value.
 constexpr std::size_t encoded_head_bytes = 24;
 
 bool has_filters(const RangeRequest& request) {
@@ -18,7 +18,8 @@ bool has_filters(const RangeRequest& request) {
          request.max_create_revision != 0;
 }
 
-// As in etcd, a sort target without an order sorts only the first limit + 1 pairs in key order.
+// Returns whether the range is truncated before it is sorted. As in etcd, a request with a sort target but no sort
+// order sorts only the first limit + 1 pairs in key order.
 bool is_cut_before_sort(const RangeRequest& request) {
   return request.limit > 0 && request.sort_order == SortOrder::none && !has_filters(request);
 }
@@ -69,7 +70,7 @@ std::optional<ErrorCode> RangeRead::begin(const ReadView& view, WorkBudget& budg
   response_.header_revision = view.current();
   if (!request_.count_only && range().is_single()) return read_one(view, budget);
   cursor_ = request_.key;
-  // A sorted range is counted by the scan that it needs anyway.
+  // A sorted range needs a full scan anyway, so that scan also counts its keys.
   if (!request_.count_only && !is_read_in_order(request_)) {
     ranking_.emplace(request_.sort_order == SortOrder::descend, pairs_max_);
     phase_ = Phase::ranking;
@@ -93,7 +94,8 @@ void RangeRead::count_some(const ReadView& view, WorkBudget& budget) {
 void RangeRead::on_counted() {
   cursor_ = request_.key;
   phase_ = request_.count_only || response_.count == 0 ? Phase::done : Phase::reading;
-  // An answer that is kept whole gets its room at once, because moving a million pairs would hold the reactor.
+  // If the whole response stays in memory, reserve its space now. Growing a vector of a million pairs later would block
+  // the event loop.
   if (is_done() || limits_.total_bytes == no_limit || limits_.leaves_values || has_filters(request_)) return;
   response_.kvs.reserve(
       std::min({static_cast<std::size_t>(response_.count), pairs_max_, limits_.total_bytes / sizeof(KeyValue)}));
@@ -164,7 +166,7 @@ std::optional<ErrorCode> RangeRead::read_one(const ReadView& view, WorkBudget& b
     if (!limits_.leaves_values) read_located(view);
     return std::nullopt;
   }
-  // The estimate is never too high, so a value that is refused for its size is not read.
+  // The estimate is never too high, so a value that is too large can be refused without reading it.
   const std::size_t pair_bytes = estimate_pair_bytes(*entry, *mark, true);
   if (pair_bytes > limits_.total_bytes) return ErrorCode::response_too_large;
   if (limits_.leaves_values) {
@@ -200,10 +202,11 @@ void RangeRead::read_in_order(const ReadView& view, WorkBudget& budget) {
   if (is_scanned || response_.more) phase_ = Phase::done;
 }
 
-// Returns what the pair adds to its piece.
+// Appends the pair's metadata and record id to `located_`. Returns the number of bytes that the pair adds to the
+// current step's result.
 std::size_t RangeRead::locate(const ReadView& view, const IndexEntry& entry, RecordId id, WorkBudget& budget) {
   PairHead head = view.head_of(entry, id, budget);
-  // Whoever reads the value does so without a break too.
+  // Charge the budget for the value now, because the code that reads it later does not yield either.
   if (!request_.keys_only) budget.on_record_read(head.value_bytes);
   if (request_.keys_only) head.value_bytes = 0;
   located_.push_back({head, id});
@@ -228,7 +231,7 @@ void RangeRead::read_located(const ReadView& view) {
 void RangeRead::append(const ReadView& view, std::span<const RecordId> ids) {
   if (ids.empty()) return;
   response_.kvs.resize(response_.kvs.size() + ids.size());
-  // Two captures fit into a std::function without an allocation.
+  // The lambda has only two captures, so that std::function stores it without an allocation.
   view.records().read(ids, limits_.caching, [this, &ids](std::size_t i, std::string_view bytes) {
     RecordView record = decode_own_record(bytes);
     if (request_.keys_only) record.value = {};

@@ -1,6 +1,6 @@
-// RangeRead: a range request with etcd's rules for limits, filters, sorting and counts, in pieces of bounded work. The
-// index decides which pairs are in the answer, and only those are read. Owned by whoever answers the request, on the
-// store's thread.
+// RangeRead executes a range request with etcd's rules for limits, filters, sorting and counts. It works in steps of
+// bounded size, which are called pieces. The key index decides which pairs belong in the response, and only those are
+// read from storage. The code that serves the request owns the RangeRead and uses it on the store's thread.
 #pragma once
 
 #include <boost/container/small_vector.hpp>
@@ -14,59 +14,71 @@
 
 namespace whitewater::kv {
 
-// Each pair has its place in the answer as soon as it is read: the request wants key order.
+// Returns whether the request wants ascending key order. In that case each pair's position in the response is known as
+// soon as the pair is read.
 [[nodiscard]] bool is_read_in_order(const RangeRequest& request);
 
 struct PieceLimits {
-  std::size_t keys = 1000;               // a piece does as much work as reading so many records
-  std::size_t bytes = 512UL << 10;       // a piece ends soon after these
-  std::size_t total_bytes = 64UL << 20;  // held for the answer, in pairs as they are in memory
+  // One piece (one step of a range read) does about as much work as reading this many records.
+  std::size_t keys = 1000;
+  // One piece ends soon after it has read this many bytes.
+  std::size_t bytes = 512UL << 10;
+  // The limit on the in-memory size of all pairs that are held for the response.
+  std::size_t total_bytes = 64UL << 20;
   Caching caching = Caching::fill;
-  // A piece of a range in key order, or one key, has no pairs, but RangeRead::located(): its caller reads the values, or needs none.
+  // If true, a read of one key or of a range in key order does not load the pairs. Each piece only lists them in
+  // RangeRead::located(), and the caller reads the values if it needs them.
   bool leaves_values = false;
 };
 
-// A pair of an answer as the index knows it. Of a request for keys only, the value has no bytes.
+// The metadata and record id of one pair of a response, without the value. For a keys-only request, `head.value_bytes`
+// is zero.
 struct LocatedPair {
   PairHead head;
   RecordId record;
 };
 
-// A range request that leaves room for other work between its pieces. Writes in between are not seen: it reads at the
-// revision of its first piece, which the Store holds until the read is over.
+// Executes a range request in several steps, so that other work can run between them. It does not see writes that
+// happen between the steps, because all steps read at the revision of the first step. The Store protects that revision
+// from compaction until the read is over.
 class RangeRead {
  public:
-  // `request`, which has passed check_request, outlives the read.
+  // `request` must have passed check_request, and must outlive this object.
   explicit RangeRead(const RangeRequest& request, PieceLimits limits = {});
   RangeRead(const RangeRead&) = delete;
   RangeRead& operator=(const RangeRead&) = delete;
 
-  // Reads the next piece. Errors: compacted and future_revision in the first one, response_too_large.
+  // Performs the next step of the read. The first step can fail with `compacted` or `future_revision`, and any step can
+  // fail with `response_too_large`.
   [[nodiscard]] std::optional<ErrorCode> step(const ReadView& view);
-  // The same as a part of other work, within its budget.
+  // Performs the next step of the read as part of a larger task, and charges the work to that task's `budget`.
   [[nodiscard]] std::optional<ErrorCode> step(const ReadView& view, WorkBudget& budget);
-  // From now on a compaction leaves what this revision needs. Before the first compaction after the first piece.
+  // Keeps compactions from removing the records that this read's revision needs. Call it after the first step, before
+  // any compaction can run.
   void hold(const std::shared_ptr<HeldRevisions>& all);
   [[nodiscard]] bool is_done() const { return phase_ == Phase::done; }
   [[nodiscard]] bool is_counted() const { return phase_ > Phase::ranking; }
   [[nodiscard]] std::size_t held_bytes() const { return held_bytes_ + (ranking_ ? ranking_->pair_bytes() : 0); }
-  // The first key that it has not looked at.
+  // Returns the first key that the read has not examined yet.
   [[nodiscard]] const std::string& cursor() const { return cursor_; }
-  [[nodiscard]] Revision revision() const { return at_.revision(); }  // zero before the first piece
-  // Once done.
+  // Returns the revision that is being read, or zero before the first step.
+  [[nodiscard]] Revision revision() const { return at_.revision(); }
+  // Moves the response out. Call it only after is_done() returns true.
   [[nodiscard]] RangeResponse take_response();
 
-  // An answer that is read in order need never be in memory as a whole: its pairs may be taken from piece to piece, and
-  // read once more.
+  // Returns the pairs that have been read and not yet taken. A response in key order never has to be in memory all at
+  // once: the caller can take its pairs after each step, and can read them again after rewind().
   [[nodiscard]] const std::vector<KeyValue>& pairs() const { return response_.kvs; }
   [[nodiscard]] std::vector<KeyValue> take_pairs();
-  // With PieceLimits::leaves_values: the pairs of the last piece. They point into the index, until the store changes.
+  // Returns the pairs that the last step found, if PieceLimits::leaves_values is set. They point into the key index,
+  // and are valid until the store changes.
   [[nodiscard]] std::span<const LocatedPair> located() const { return {located_.data(), located_.size()}; }
-  // Turns them into pairs() after all.
+  // Loads the pairs that located() lists, and appends them to pairs().
   void read_located(const ReadView& view);
-  // The response without the pairs. `count` is known once is_counted(), `more` once done.
+  // Returns the response without its pairs. Its `count` is valid once is_counted() is true, and its `more` once
+  // is_done() is true.
   [[nodiscard]] RangeResponse summary() const;
-  // Reads the same pairs again, from the first on.
+  // Restarts the read, so that it returns the same pairs again from the first one.
   void rewind();
 
  private:
@@ -92,9 +104,9 @@ class RangeRead {
   ReadPoint at_ = 0;
   std::optional<HeldRevisions::Hold> hold_;
   std::string cursor_;
-  std::optional<Ranking> ranking_;  // unless it is read in order
-  std::size_t found_ = 0;           // keys that have passed the filters
-  std::size_t held_bytes_ = 0;      // of the response's pairs
+  std::optional<Ranking> ranking_;  // Sorts the pairs. It is set only if they are not read in ascending key order.
+  std::size_t found_ = 0;           // The number of keys that have passed the filters.
+  std::size_t held_bytes_ = 0;      // The in-memory size of the pairs in `response_`.
   boost::container::small_vector<LocatedPair, 1> located_;
   RangeResponse response_;
 };

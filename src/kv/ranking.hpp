@@ -1,5 +1,6 @@
-// Ranking: the first pairs of a range in another order than that of the keys. It sorts the names of records, so only
-// the pairs of the answer are read. It is a heap, so every step is short. Ties come in key order. Owned by a RangeRead.
+// Ranking selects the first pairs of a range in a sort order other than ascending key order. It sorts record ids, so
+// only the pairs that end up in the response have to be read. It uses a heap, so every step is short. Ties are broken
+// by key order. A RangeRead owns it.
 #pragma once
 
 #include <cstdint>
@@ -15,26 +16,27 @@ namespace whitewater::kv {
 class Ranking {
  public:
   struct Candidate {
-    std::int64_t number = 0;  // the sort target, unless that is the value
-    std::string value;        // only if it is the sort target
+    std::int64_t number = 0;  // The number to sort by. It is unused when sorting by value.
+    std::string value;        // The pair's value. It is set only when sorting by value.
     std::int64_t key_position = 0;
     RecordId record;
     std::uint32_t record_bytes = 0;
-    std::uint32_t pair_bytes = 0;  // in memory
+    std::uint32_t pair_bytes = 0;  // The estimated size of the pair in memory.
   };
 
   Ranking(bool is_descending, std::size_t count_max) : comes_first_{is_descending}, count_max_(count_max) {}
 
-  // A candidate with this number would not be kept. Cheaper than making one.
+  // Returns true if a candidate with this sort number would not be kept. This is cheaper than building the candidate
+  // and offering it.
   [[nodiscard]] bool rules_out(std::int64_t number) const {
     if (std::cmp_less(heap_count_, count_max_)) return false;
     return comes_first_.is_descending ? number < kept_.front().number : number > kept_.front().number;
   }
-  // Keeps the candidate if it is among the first `count_max` so far.
+  // Keeps the candidate if it is among the first `count_max` in sort order of those offered so far.
   void offer(Candidate&& candidate, WorkBudget& budget);
-  // After the last offer. True when all are sorted.
+  // Continues sorting the kept candidates, and returns true when all are sorted. Call it only after the last offer().
   [[nodiscard]] bool sort_some(WorkBudget& budget);
-  // Once sorted.
+  // Removes and returns the first candidate in sort order. sort_some() must have returned true.
   [[nodiscard]] Candidate take_first();
 
   [[nodiscard]] std::size_t count() const { return kept_.size(); }
@@ -48,7 +50,9 @@ class Ranking {
 
   Order comes_first_;
   std::size_t count_max_;
-  std::deque<Candidate> kept_;  // a heap with the last candidate on top, then those that are sorted
+  // The first `heap_count_` elements form a heap whose top is the candidate that sorts last. The remaining elements are
+  // already sorted.
+  std::deque<Candidate> kept_;
   std::ptrdiff_t heap_count_ = 0;
   std::size_t pair_bytes_ = 0;
 };

@@ -16,7 +16,7 @@ bool is_satisfied(CompareResult wanted, int order) {
     case CompareResult::not_equal:
       return order != 0;
   }
-  return true;  // an undeclared result holds, as in etcd
+  return true;  // As in etcd, a compare with an unknown CompareResult succeeds.
 }
 
 }  // namespace
@@ -50,7 +50,7 @@ int ReadView::order_of(const Compare& compare, const IndexEntry& entry, RecordId
     case CompareTarget::lease:
       return three_way(head_of(entry, id, budget).lease, compare.number);
   }
-  return 0;  // an undeclared target compares as equal, as in etcd
+  return 0;  // As in etcd, an unknown CompareTarget compares as equal.
 }
 
 std::optional<bool> ReadView::holds(const Compare& compare, CompareProgress& progress, WorkBudget& budget) const {
@@ -66,7 +66,8 @@ std::optional<bool> ReadView::holds(const Compare& compare, CompareProgress& pro
   if (!has_held) return false;
   if (!is_scanned) return std::nullopt;
   if (progress.has_keys) return true;
-  // Every number of a key that does not exist is 0; no value is equal or unequal to a missing one.
+  // No key exists in the range. A missing key has 0 for its version, revisions and lease, and every comparison with its
+  // value fails.
   if (compare.target == CompareTarget::value) return false;
   const bool is_declared = compare.target >= CompareTarget::version && compare.target <= CompareTarget::lease;
   return is_satisfied(compare.result, is_declared ? three_way(0, compare.number) : 0);

@@ -1,6 +1,7 @@
-// ReadView: the store as of one point in its history. It does not see later changes, nor those of an entry that is
-// still being applied. It refers to the Store's parts: whoever keeps it for another turn holds its revision
-// (held_revisions.hpp). Evaluates compares; range requests are in range_read.hpp.
+// ReadView shows the store as of one point in its history. It sees neither later changes nor those of an entry that is
+// still being applied. It only refers to the Store's data, so code that keeps a view while other work runs must protect
+// its revision from compaction (held_revisions.hpp). ReadView evaluates the compares of transactions. Range requests
+// are in range_read.hpp.
 #pragma once
 
 #include <optional>
@@ -27,20 +28,23 @@ class ReadView {
   [[nodiscard]] Revision compacted() const { return compacted_; }
 
   [[nodiscard]] KeyValue read(RecordId id, WorkBudget& budget) const;
-  // Of a put of this key. The index knows it for the newest one; an earlier one is read.
+  // Returns the create revision and version that the put `id` gave this key. The index has them for the newest put. For
+  // an earlier put, the record is read.
   [[nodiscard]] PutOutcome outcome_of(const IndexEntry& entry, RecordId id, WorkBudget& budget) const {
     if (id == entry.newest()) return entry.outcome();
     const KeyValue pair = read(id, budget);
     return {pair.create_revision, pair.version};
   }
-  // The same for all of a pair but its value. The key is that of `entry`.
+  // Returns the pair that the put `id` wrote, without its value. The record is read unless it is the key's newest. The
+  // returned key points into `entry`.
   [[nodiscard]] PairHead head_of(const IndexEntry& entry, RecordId id, WorkBudget& budget) const;
 
   struct CompareProgress {
-    std::string cursor;  // begins at the compare's key
+    std::string cursor;  // The next key to examine. The caller initializes it to the compare's key.
     bool has_keys = false;
   };
-  // A compare of a transaction: it must hold for every key of its range. Nothing when the budget was not enough.
+  // Evaluates a compare of a transaction, which succeeds only if it is true for every key in its range. Returns nullopt
+  // if the budget ran out first.
   [[nodiscard]] std::optional<bool> holds(const Compare& compare, CompareProgress& progress, WorkBudget& budget) const;
 
  private:

@@ -22,7 +22,8 @@ IndexEntry* RecentKeys::find(std::string_view key) const {
   return nullptr;
 }
 
-// Each loop asks for what the next one reads.
+// The first loop prefetches the buckets that the second loop reads. The second loop prefetches the entries that the
+// caller will read.
 RecentKeys::Entries RecentKeys::prefetch(std::span<const std::string_view> keys) const {
   if (buckets_.empty()) return {};
   boost::container::static_vector<Place, prefetched_max> places;
@@ -37,7 +38,7 @@ RecentKeys::Entries RecentKeys::prefetch(std::span<const std::string_view> keys)
 }
 
 void RecentKeys::add(IndexEntry* entry, std::size_t entry_count) {
-  // Half full, few buckets overflow.
+  // Size the table to be half full, so that few buckets overflow.
   const std::size_t wanted = std::min(std::bit_ceil(entry_count * 2 / ways), bytes_max / sizeof(Bucket));
   if (wanted > buckets_.size()) buckets_ = std::vector<Bucket>(wanted);
   const Place place = place_of(entry->key());

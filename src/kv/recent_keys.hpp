@@ -1,6 +1,6 @@
-// RecentKeys: finds the entries of keys that were looked up lately, by their hashes. A descent of the tree waits for the
-// memory a dozen times, and this twice. It is a cache: a full bucket drops its oldest entry, and a table that grows begins
-// empty. Owned by KeyIndex; single-threaded. What it holds reaches no output.
+// RecentKeys is a hash table that caches the index entries of recently looked-up keys. A look-up here costs two CPU
+// cache misses, while a descent of the index tree costs about a dozen. A full bucket evicts its oldest entry, and the
+// table is emptied when it grows. KeyIndex owns it and uses it on one thread. Its contents never affect any output.
 #pragma once
 
 #include <array>
@@ -21,22 +21,25 @@ class RecentKeys {
   static constexpr std::size_t bytes_max = 2UL << 20;
   using Entries = boost::container::static_vector<const IndexEntry*, prefetched_max>;
 
-  // Null: only the tree can tell.
+  // Returns the cached entry of `key`. Null means only that the key is not cached, so the caller must search the tree.
   [[nodiscard]] IndexEntry* find(std::string_view key) const;
-  // Of at most `prefetched_max` keys. Returns the entries that are probably theirs.
+  // Prefetches the entries of at most `prefetched_max` keys into the CPU cache. Returns the entries whose hashes match,
+  // which probably belong to these keys.
   [[nodiscard]] Entries prefetch(std::span<const std::string_view> keys) const;
-  // An entry that find() does not know, of an index with so many.
+  // Caches an entry that is not cached yet. `entry_count` is the number of entries in the whole index, and determines
+  // the size of the table.
   void add(IndexEntry* entry, std::size_t entry_count);
-  // Before the entry is freed.
+  // Removes `entry` from the cache. Call it before the entry is freed.
   void forget(const IndexEntry& entry);
-  // Looks at every bucket.
+  // Returns the number of cached entries. It scans every bucket.
   [[nodiscard]] std::size_t count() const;
 
  private:
   static constexpr std::size_t ways = 7;
   struct alignas(64) Bucket {
     std::array<IndexEntry*, ways> entries{};
-    std::array<std::uint8_t, ways> tags{};  // of the hashes, so that other keys' entries are not read
+    // One byte of each key's hash, so that a look-up can skip the entries of other keys without reading them.
+    std::array<std::uint8_t, ways> tags{};
     std::uint8_t oldest = 0;
   };
   struct Place {
@@ -45,7 +48,8 @@ class RecentKeys {
   };
   [[nodiscard]] Place place_of(std::string_view key) const;
 
-  std::vector<Bucket> buckets_;  // a power of two; none while keys are only created
+  // The number of buckets is a power of two. It stays zero as long as keys are only created.
+  std::vector<Bucket> buckets_;
 };
 
 }  // namespace whitewater::kv

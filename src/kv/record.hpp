@@ -1,15 +1,16 @@
-// Records: what the store keeps per key and revision, their names, their bytes, and the store's meta record. Pure
-// encoding; owned by the store's thread. Does not know where records are kept (backend.hpp) nor which are current
-// (index.hpp).
+// A record is what the store keeps for one key at one revision. This file defines the names and the encoding of
+// records, and the store's meta record. It only encodes and decodes, and is used on the store's thread. It does not
+// know where records are kept (backend.hpp) or which of them are current (index.hpp).
 //
-// A record's name is its revision (main, sub), 12 bytes big-endian, so that byte order is the order of history.
-// A record's bytes: u8 kind (1 put, 2 tombstone), then for a put u64 create revision, u64 version, u64 lease; then u32
-// key length and key; for a put the rest is the value.
+// A record's name is its revision (main, sub) as 12 big-endian bytes, so that names sort in the order of history.
+// A record's layout is: u8 kind (1 put, 2 tombstone); for a put, u64 create revision, u64 version and u64 lease; then
+// u32 key length and the key. For a put, the remaining bytes are the value.
 //
-// A lease is a record too (kind 3), whose name is the revision at which it was granted or changed and record_sub_lease
-// plus the number of lease changes at that revision. So names stay in the order of history, and no earlier record is
-// touched. When a lease changes or ends, its old record is erased. Users, roles (auth_record.hpp), quotas
-// (quota_record.hpp) and the state of a standby (standby_record.hpp) are named in the same way, and count as lease changes.
+// A lease is also a record (kind 3). Its main revision is the revision at which it was granted or changed. Its sub
+// revision is record_sub_lease plus the number of earlier lease changes at that revision. Names therefore stay in the
+// order of history, and no earlier record is overwritten. When a lease changes or ends, its old record is erased.
+// Users, roles (auth_record.hpp), quotas (quota_record.hpp) and the state of a standby (standby_record.hpp) are named
+// in the same way, and count as lease changes.
 #pragma once
 
 #include <array>
@@ -33,70 +34,84 @@ using base::Index;
 struct StandbyState;
 
 inline constexpr std::size_t record_name_bytes = 12;
-// Subs of one revision end below this value; the name (main, record_sub_meta) belongs to the meta record
-// (rocksdb/records.hpp).
+// The sub revision that is reserved for the store's meta record (rocksdb/records.hpp). All other records have lower sub
+// revisions.
 inline constexpr std::uint32_t record_sub_meta = 0xffffffffU;
-// Subs from here on belong to leases, users, roles and quotas.
+// Sub revisions from this value on belong to the records of leases, users, roles, quotas and the standby state.
 inline constexpr std::uint32_t record_sub_lease = 0x80000000U;
-// A record holds one key and value of a command (command_codec.hpp: command_bytes_max) and its own header.
+// The size limit of a record. It must fit the key and value of the largest command (command_bytes_max in
+// command_codec.hpp) plus the record's own header.
 inline constexpr std::size_t record_bytes_max = (11UL << 20) + 64;
-// Of a key: what a million writes a second reach in 35 years. The index keeps a version in 50 bits.
+// The highest version that a key can have, because the index stores a version in 50 bits. A million writes per second
+// would reach it in 35 years.
 inline constexpr std::int64_t version_max = (std::int64_t{1} << 50) - 1;
-// The configuration in the meta record: 64 members with the longest names take 17 KiB.
+// The size limit of the cluster configuration in the meta record. 64 members with the longest names take 17 KiB.
 inline constexpr std::size_t configuration_bytes_max = 64UL << 10;
-// The newest format of the meta record, which is the format of the store.
+// The newest format version of the meta record. The meta record's version is also the format version of the store.
 inline constexpr std::uint8_t meta_version_max = 3;
 
-// One change of one key: the revision of its transaction and its running number in it.
+// Identifies one change of one key by the revision of its transaction and its sequence number within that transaction.
 struct RecordId {
-  Revision main = 0;  // > 0
+  Revision main = 0;  // The main revision, which is positive for every record.
   std::uint32_t sub = 0;
   auto operator<=>(const RecordId&) const = default;
 };
 
 [[nodiscard]] std::array<char, record_name_bytes> encode_name(RecordId id);
-// `name` has record_name_bytes bytes.
+// Decodes a record id from its 12-byte name. `name` must be exactly record_name_bytes long.
 [[nodiscard]] RecordId decode_name(std::string_view name);
 
-// Points into the bytes that it was decoded from.
+// A decoded record of a key. `key` and `value` point into the bytes that it was decoded from.
 struct RecordView {
   bool tombstone = false;
   std::string_view key;
-  Revision create_revision = 0;  // 0 in a tombstone, like version and lease
+  Revision create_revision = 0;  // In a tombstone, create_revision, version and lease are all 0.
   std::int64_t version = 0;
   std::int64_t lease = 0;
   std::string_view value;
 };
 
 [[nodiscard]] std::string encode_record(const RecordView& record);
-// Of the record and its name.
+// Returns the encoded size of a key's record, including its name (the encoded RecordId).
 [[nodiscard]] constexpr std::size_t record_size_bytes(bool tombstone, std::size_t key_bytes, std::size_t value_bytes) {
   constexpr std::size_t kind_and_key_length = 1 + 4;
   constexpr std::size_t put_numbers = 3 * 8;
   return record_name_bytes + kind_and_key_length + key_bytes + (tombstone ? 0 : put_numbers + value_bytes);
 }
-// Errors: malformed for anything but the bytes of encode_record.
+// Decodes a put or tombstone record. Returns Errc::malformed if `bytes` is not valid output of encode_record.
 [[nodiscard]] base::Result<RecordView> decode_record(std::string_view bytes);
-// For a record that this store has written. Throws StoreDamage; the caller tells the store.
+// Decodes a record that this store wrote itself. Throws StoreDamage if it is malformed, and the caller must then report
+// the damage to the store.
 [[nodiscard]] RecordView decode_own_record(std::string_view bytes);
 [[nodiscard]] PairHead to_head(RecordId id, const RecordView& record);
 [[nodiscard]] KeyValue to_key_value(RecordId id, const RecordView& record);
 
 [[nodiscard]] std::string encode_record(const Lease& lease);
-// Errors: malformed.
+// Returns Errc::malformed if `bytes` is not a valid lease record.
 [[nodiscard]] base::Result<Lease> decode_lease(std::string_view bytes);
 
-// What the store knows of its records as a whole. Always written in the same atomic group as they are.
+// The contents of the meta record, which describes the store as a whole. It is always written in the same atomic batch
+// as the records that it describes.
 struct StoreMeta {
-  Index applied;                      // every log entry up to here is in the records
-  Revision current = 1;               // revision of the newest write transaction; 1: none
-  Revision compacted = -1;            // reads below are refused; -1: never compacted
-  Revision compaction_finished = -1;  // records made obsolete by compactions up to here are gone
-  base::SharedBytes configuration;    // of the cluster at `applied`, opaque here; empty: none was applied yet
-  // Not in format 1, which is written as long as `level` is 0.
+  // The records reflect every log entry up to this index.
+  Index applied;
+  // The revision of the newest write transaction, or 1 if there has been none.
+  Revision current = 1;
+  // Reads below this revision are refused. It is -1 if the store was never compacted.
+  Revision compacted = -1;
+  // The records that compactions up to this revision made obsolete have been removed.
+  Revision compaction_finished = -1;
+  // The encoded cluster configuration as of `applied`, which the store does not interpret. It is empty until the first
+  // configuration is applied.
+  base::SharedBytes configuration;
+  // The cluster's feature level. Format 1 of the meta record lacks this field, and is written as long as the level is 0
+  // and `are_peers_closed` is false.
   Level level = 0;
-  std::uint32_t lease_changes = 0;  // at revision `current`: the next lease record's number
-  bool are_peers_closed = false;    // format 3 is written only while they are
+  // The number of lease, user, role, quota and standby records written at revision `current`. It determines the sub
+  // revision of the next such record.
+  std::uint32_t lease_changes = 0;
+  // Whether members refuse plain-text connections from each other. Format 3 is written only while this is true.
+  bool are_peers_closed = false;
   bool operator==(const StoreMeta&) const = default;
 
   void advance_revision(Revision revision) {
@@ -105,22 +120,23 @@ struct StoreMeta {
   }
 };
 
-// A record that may follow `previous` in a store whose meta record is `meta`, decoded. Whatever comes from the disk or
-// from another member passes here before it enters the index.
+// The result of check_record(), which decodes a record and checks that it may follow the record `previous` in a store
+// whose meta record is `meta`. Every record from the disk or from another member is checked in this way before it
+// enters the index.
 struct CheckedRecord {
-  RecordView record;                         // of a key's record
-  std::optional<Lease> lease;                // of a lease's record
-  std::shared_ptr<const AuthRecord> auth{};  // of a user, a role or the settings of auth
+  RecordView record;                         // Set if the record is a put or tombstone of a key.
+  std::optional<Lease> lease;                // Set if the record is a lease.
+  std::shared_ptr<const AuthRecord> auth{};  // Set if the record is a user, a role or the auth settings.
   std::shared_ptr<const Quota> quota{};
   std::shared_ptr<const StandbyState> standby{};
-  const char* problem = nullptr;  // what is wrong with it; null: nothing
+  const char* problem = nullptr;  // Describes what is wrong with the record, or is null if the record is valid.
 };
 [[nodiscard]] CheckedRecord check_record(const StoreMeta& meta, RecordId previous, RecordId id, std::string_view bytes);
 
 [[nodiscard]] std::string encode_meta(const StoreMeta& meta);
-// Format 2 appends u16 level and u32 lease_changes to format 1. Format 3 has the fields of format 2, and says that the
-// cluster is closed.
-// Errors: malformed, or unsupported_version for a store that a newer version wrote.
+// Decodes the meta record. Format 2 appends u16 level and u32 lease_changes to format 1. Format 3 has the same fields
+// as format 2, and means that `are_peers_closed` is true. Fails with `malformed`, or with `unsupported_version` if a
+// newer version wrote the store.
 [[nodiscard]] base::Result<StoreMeta> decode_meta(std::string_view bytes);
 
 }  // namespace whitewater::kv

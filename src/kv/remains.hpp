@@ -1,6 +1,6 @@
-// Remains: the records of a store that may be damaged, as far as they can be read, for a repair or a comparison. They show
-// one state of the store, which does not change. Any thread may read them. What may be combined with the records of
-// another store is decided in src/repair.
+// Remains gives access to the records that can still be read from a possibly damaged store, for a repair or a
+// comparison. It shows one fixed state of the store, and any thread may read it. The code in src/repair decides which
+// records may be combined with those of another store.
 #pragma once
 
 #include <cstddef>
@@ -15,23 +15,27 @@
 
 namespace whitewater::kv {
 
-// Greater than every record id.
+// A sentinel that is greater than every record id.
 inline constexpr RecordId end_of_records{std::numeric_limits<Revision>::max(), record_sub_meta};
 
-// A record's id and the length of its bytes.
+// The size of the header before each record in a RecordPiece. The header holds the record's id and its length.
 inline constexpr std::size_t record_header_bytes = record_name_bytes + sizeof(std::uint32_t);
 
-// Every record of (after, upto], where `after` is what was asked for.
+// The result of Remains::read(). It contains every record with an id in (after, upto], where `after` is the argument of
+// that call.
 struct RecordPiece {
-  std::string records;  // ascending; each u64 main, u32 sub, blob, as in a snapshot's chunk
+  // The records in ascending order, encoded as in a snapshot chunk. Each is u64 main, u32 sub, blob.
+  std::string records;
   RecordId upto;
-  // Beyond `upto` if (upto, hole_upto] cannot be read; else zero. The hole may hide any number of records.
+  // If the ids in (upto, hole_upto] cannot be read, this is the end of that unreadable range (a hole). Otherwise it is
+  // zero. A hole may hide any number of records.
   RecordId hole_upto;
   bool operator==(const RecordPiece&) const = default;
 };
 
 void append_record(std::string& records, RecordId id, std::string_view bytes);
-// False: `records` are malformed, and only those before the fault were visited.
+// Calls `visit` for each record in `records`. Returns false if `records` is malformed, after visiting only the records
+// before the error.
 [[nodiscard]] bool for_each_record(std::string_view records,
                                    const std::function<void(RecordId, std::string_view)>& visit);
 
@@ -40,13 +44,17 @@ class Remains {
   virtual ~Remains() = default;
 
   [[nodiscard]] virtual StoreMeta meta() const = 0;
-  // From `after` on: until `upto`, a hole, or about `bytes_max`. It gets further, or names a hole. `after` < `upto`.
-  // The records exceed `bytes_max` only if there is just one. A hole ends at `upto` at the latest, and the next one may
-  // follow right after it. A record that does not decode is a hole.
+  // Reads the records after `after` until it reaches `upto`, an unreadable range (a hole), or about `bytes_max` bytes.
+  // `after` must be less than `upto`. Every call either makes progress or reports a hole. The result exceeds
+  // `bytes_max` only if it consists of a single record.
+  //
+  // A hole never extends past `upto`, and another hole may follow directly after it. A record that does not decode
+  // counts as a hole.
   [[nodiscard]] virtual RecordPiece read(RecordId after, RecordId upto, std::size_t bytes_max) const = 0;
 };
 
-// Of a store that is believed to be whole. Its read() names no hole: it throws StoreDamage, as the view does.
+// Wraps a view of a store that is believed to be intact. The result's read() never reports an unreadable range. It
+// throws StoreDamage instead, as the view does.
 [[nodiscard]] std::unique_ptr<Remains> remains_of(std::unique_ptr<BackendView> view);
 
 }  // namespace whitewater::kv

@@ -1,5 +1,5 @@
-// RevisionMirror: applies one revision of a standby's source, in slices. Nothing can be taken back, so it checks every change
-// before it makes the first. It is a SlicedCommand. Pure.
+// RevisionMirror applies one revision from a standby's source cluster, spread over several calls as a SlicedCommand.
+// Changes cannot be rolled back, so it checks all of them before it applies the first. It does no I/O.
 #pragma once
 
 #include <utility>

@@ -7,7 +7,8 @@
 namespace whitewater::kv {
 namespace {
 
-// Members propose these themselves. Where a client is the cause, as of a renewal, the service has checked its right.
+// Returns whether this is a command that members propose themselves, and that therefore needs no permission check. If a
+// client caused the command, as with a lease renewal, the service has already checked the client's permission.
 bool is_of_members(const Command& command) {
   if (const auto* revoke = std::get_if<RevokeLease>(&command)) return revoke->mark != 0;
   return std::holds_alternative<RaiseLevel>(command) || std::holds_alternative<MarkLeases>(command) ||
@@ -59,7 +60,8 @@ bool Rights::allows_keys(Access access, std::string_view key, std::string_view r
 bool Rights::allows_lease(Access access, LeaseId lease) const {
   const LeaseTable::Entry* entry = leases_.find(lease);
   if (is_administrator_ || entry == nullptr) return true;
-  // Span by span, not key by key: a lease may hold very many keys, and each put with it asks.
+  // Check one permitted key range at a time instead of one key at a time. A lease may have very many keys, and this
+  // check runs for every put that uses the lease.
   for (auto key = entry->keys.begin(); key != entry->keys.end();) {
     const KeySpan* span = span_at(access, *key);
     if (span == nullptr) return false;
@@ -95,7 +97,7 @@ bool Rights::allows(const TxnRequest& request) const {
          std::ranges::all_of(request.failure, may_run);
 }
 
-// A command that is not named here is for administrators.
+// Any command that is not listed in this function is allowed only for administrators.
 bool Rights::allows_command(const Command& command) const {
   if (const auto* put = std::get_if<PutRequest>(&command)) return allows(*put);
   if (const auto* erase = std::get_if<DeleteRangeRequest>(&command)) return allows(*erase);

@@ -19,7 +19,8 @@ namespace {
 
 using base::Errc;
 
-// A store that uses nothing new is sent in format 1, so that earlier versions take it.
+// Returns the snapshot format for a store. A store at feature level 0 is sent in format 1, so that earlier versions
+// accept it.
 std::uint8_t format_for(const StoreMeta& meta) { return meta.level == 0 ? 1 : 2; }
 constexpr std::size_t checksum_bytes = sizeof(std::uint32_t);
 constexpr std::size_t chunk_header_bytes = checksum_bytes + 2 * record_name_bytes;
@@ -49,7 +50,7 @@ std::string encode_chunk(RecordId after, RecordId last, std::string_view records
   return out;
 }
 
-// Points into the bytes of its chunk.
+// A decoded snapshot chunk. `records` points into the chunk's bytes.
 struct DecodedChunk {
   RecordId after;
   RecordId last;
@@ -69,13 +70,13 @@ base::Result<DecodedChunk> decode_chunk(std::string_view bytes, std::uint32_t he
   return chunk;
 }
 
-// Points into the bytes of its chunk.
+// The decoded records of a snapshot chunk. They point into the chunk's bytes.
 struct DecodedRecords {
   std::vector<RecordWrite> writes;
-  std::vector<CheckedRecord> checked;  // one for each
+  std::vector<CheckedRecord> checked;  // Has one element for each element of `writes`.
 };
 
-// Decodes and checks every record first, so that none has to be refused after others were taken.
+// Decodes and checks all records before any is written, so that a chunk is accepted or refused as a whole.
 base::Result<DecodedRecords> decode_records(std::string_view records, RecordId after, const StoreMeta& meta) {
   DecodedRecords out;
   const auto add = [&](RecordId id, std::string_view bytes) { out.writes.push_back({id, bytes}); };
@@ -116,7 +117,7 @@ base::Result<SnapshotHeader> decode_snapshot_header(std::string_view bytes) {
   auto meta = decode_meta(encoded_meta);
   if (!meta) return meta.error();
   if (version != format_for(*meta)) return Errc::malformed;
-  // A store to which nothing was applied has no revisions and no configuration either.
+  // A store that has applied no entry cannot have revisions or a configuration.
   if (meta->applied == Index() && *meta != StoreMeta{}) return Errc::malformed;
   return SnapshotHeader{std::move(*meta)};
 }
@@ -232,7 +233,8 @@ base::Result<void> SnapshotWriter::begin_finish(const SnapshotTotal& total) {
 base::Result<void> SnapshotWriter::begin_finish() {
   if (is_finishing_) return {};
   if (!is_whole_ || indexes_.leases->check_restored() != nullptr) return Errc::malformed;
-  // The meta record comes last and so reaches the disk last: a crash leaves a whole store or none.
+  // The meta record is written last, so it reaches the disk last. A crash therefore leaves either a complete store or
+  // no valid store.
   if (!backend_->write({{}, {}, header_.meta}, WriteMode::may_refuse)) return Errc::too_many_requests;
   is_finishing_ = true;
   is_flush_started_ = backend_->flush_async();

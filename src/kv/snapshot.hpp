@@ -1,15 +1,18 @@
-// Snapshots: a store as one member sends it to another, record by record in the order of history. The reader belongs to
-// the sender and reads a view that stands still while its store goes on; the writer belongs to the receiver and makes a
-// store of what arrives, with the key index built on the way. Both are driven from the store's thread, do bounded work
-// in each call and do not wait. Sending the chunks, and asking for them again, is their owner's task.
+// A snapshot transfers a store from one member to another, record by record in revision order. The sender uses a
+// SnapshotReader, which reads a fixed view while the store continues to change. The receiver uses a SnapshotWriter,
+// which builds a new store and its key index from the chunks. Both are called on the store's thread, do bounded work in
+// each call, and do not wait. Their owners are responsible for sending the chunks and for requesting them again.
 //
-// Header: u8 format, u32 CRC-32C of what follows it, blob encoded meta (record.hpp): applied index, revisions, compaction
-// state, configuration and level. The format is 1 for a store of level 0, else 2, as that of the meta record.
-// Chunk: u32 CRC-32C of all that follows, started with the header's CRC so that chunks of another snapshot do not pass;
-// u64 main, u32 sub of the record that it follows on (0, 0 in the first); the same of its last record; then records,
-// each u64 main, u32 sub, blob. Ids ascend.
-// Total: the number of records and the CRC-32C over all of them in order, started with the header's CRC. It is the same
-// however the records were cut into chunks and however often chunks were sent again.
+// Header: u8 format, u32 CRC-32C of the rest, and a blob with the encoded meta record (record.hpp). The meta record
+// holds the applied index, revisions, compaction state, configuration and feature level. The format is 1 for a store at
+// level 0, and 2 otherwise.
+//
+// Chunk: u32 CRC-32C of the rest; u64 main and u32 sub of the record before the chunk (0, 0 in the first chunk); u64
+// main and u32 sub of the chunk's last record; then the records in ascending order, each as u64 main, u32 sub, blob.
+// The CRC is seeded with the header's CRC, so that chunks of another snapshot are rejected.
+//
+// Total: the number of records, and the CRC-32C of all records in order, seeded with the header's CRC. The total does
+// not depend on how the records were split into chunks, or on how often chunks were resent.
 #pragma once
 
 #include <cstddef>
@@ -30,8 +33,9 @@ class Store;
 
 inline constexpr std::uint8_t snapshot_format_max = 2;
 inline constexpr std::size_t snapshot_header_bytes_max = configuration_bytes_max + 64;
-// A chunk holds at least one record, and any record fits. The index takes about 1.5 µs a record, small ones are 40
-// bytes: chunks of a quarter of a megabyte keep the receiver's thread free.
+// The size limit of a chunk. A chunk holds at least one record, so the limit is large enough for any record. Normal
+// chunks should be about 256 KiB, so that they do not block the receiver's thread: indexing takes about 1.5 µs per
+// record, and small records have 40 bytes.
 inline constexpr std::size_t snapshot_chunk_bytes_max = (11UL << 20) + (512UL << 10);
 
 struct SnapshotHeader {
@@ -39,7 +43,8 @@ struct SnapshotHeader {
   bool operator==(const SnapshotHeader&) const = default;
 };
 [[nodiscard]] std::string encode_snapshot_header(const SnapshotHeader& header);
-// Errors: limit_exceeded, malformed, checksum_mismatch, or unsupported_version for a snapshot from a newer version.
+// Fails with `limit_exceeded`, `malformed` or `checksum_mismatch`, or with `unsupported_version` if the snapshot comes
+// from a newer version.
 [[nodiscard]] base::Result<SnapshotHeader> decode_snapshot_header(std::string_view bytes);
 
 struct SnapshotTotal {
@@ -49,51 +54,55 @@ struct SnapshotTotal {
 };
 
 struct SnapshotChunk {
-  RecordId after;     // it follows on this record; RecordId{}: it is the first
-  RecordId last;      // its last record, and so where to go on
-  std::string bytes;  // what SnapshotWriter::add_chunk takes
+  RecordId after;     // The id of the record before this chunk, or RecordId{} for the first chunk.
+  RecordId last;      // The id of this chunk's last record. The next chunk starts after it.
+  std::string bytes;  // The encoded chunk, to be passed to SnapshotWriter::add_chunk().
   bool is_last = false;
 };
 
-// Makes the chunks of a snapshot from records that are handed in, in ascending order.
+// Builds the chunks of a snapshot from records, which must be added in ascending order.
 class SnapshotEncoder {
  public:
   explicit SnapshotEncoder(const SnapshotHeader& header);
 
-  // The present chunk takes another record of this size. An empty one takes any.
+  // Returns whether another record of `record_bytes` fits into the current chunk. Any record fits into an empty chunk.
   [[nodiscard]] bool has_room(std::size_t record_bytes, std::size_t chunk_bytes_max) const;
   void add(RecordId id, std::string_view bytes);
   [[nodiscard]] bool is_empty() const { return records_.empty(); }
   [[nodiscard]] std::string take_chunk();
-  // The last record added; RecordId{} before the first.
+  // Returns the id of the last record added, or RecordId{} if none was added yet.
   [[nodiscard]] RecordId position() const { return last_; }
-  // Between two chunks: goes on after this record. False: farther than it has ever got.
+  // Makes the next chunk start after the record `after`. Call it only between two chunks. Returns false if `after` is
+  // invalid or beyond every record that was added so far.
   [[nodiscard]] bool seek(RecordId after);
   [[nodiscard]] const SnapshotTotal& total() const { return total_; }
 
  private:
   std::uint32_t header_checksum_;
   std::string records_;
-  RecordId after_;  // the record that they follow on
+  RecordId after_;  // The id of the record before the first one in `records_`.
   RecordId last_;
-  RecordId counted_upto_;  // records up to here are in total_, however often they are added
+  RecordId counted_upto_;  // Records up to this id are already in `total_`, and are not counted again when resent.
   SnapshotTotal total_;
 };
 
 class SnapshotReader {
  public:
-  // Store::open_snapshot() makes one. The view's backend outlives it.
+  // Store::open_snapshot() creates the reader. The view's backend must outlive the reader.
   explicit SnapshotReader(std::unique_ptr<BackendView> view);
 
   [[nodiscard]] const SnapshotHeader& header() const { return header_; }
-  // The records after position() that fit into `bytes_max` with the chunk's own header, at least one and at most
-  // snapshot_chunk_bytes_max. None when no record is left. Throws StoreDamage, or base::FatalError when the disk fails.
+  // Returns a chunk with the next records after position(), or nullopt if no record is left. The chunk has at least one
+  // record. Beyond that, its size including its header is limited by `bytes_max` and snapshot_chunk_bytes_max. Throws
+  // StoreDamage, or base::FatalError if the disk fails.
   [[nodiscard]] std::optional<SnapshotChunk> next_chunk(std::size_t bytes_max);
-  // The last record sent; RecordId{} before the first.
+  // Returns the id of the last record that was put into a chunk, or RecordId{} before the first chunk.
   [[nodiscard]] RecordId position() const { return encoder_.position(); }
-  // Goes on after this record, back to RecordId{} if need be. out_of_order: farther than was ever read.
+  // Makes the next chunk start after the record `after`. RecordId{} restarts from the beginning. Fails with
+  // `out_of_order` if `after` is beyond every record that was read so far.
   base::Result<void> seek(RecordId after);
-  // Known once the last record was read, of an empty snapshot once next_chunk() was asked.
+  // Returns the record count and checksum of the whole snapshot, or nullopt until the last record has been read. For an
+  // empty snapshot, they are available after the first call of next_chunk().
   [[nodiscard]] std::optional<SnapshotTotal> total() const;
 
  private:
@@ -105,38 +114,45 @@ class SnapshotReader {
 
 class SnapshotWriter {
  public:
-  // Takes an empty backend over. Throws base::FatalError (data_directory) when it is not empty. Until begin_finish()
-  // the backend has no meta record and is no store: the owner removes it when the transfer is given up.
+  // Takes ownership of an empty backend, and throws base::FatalError (data_directory) if it is not empty. Until
+  // begin_finish() the backend has no meta record and is not a valid store, so the owner must remove it if the transfer
+  // is abandoned.
   SnapshotWriter(std::unique_ptr<Backend> backend, SnapshotHeader header);
   ~SnapshotWriter();
   SnapshotWriter(const SnapshotWriter&) = delete;
   SnapshotWriter& operator=(const SnapshotWriter&) = delete;
 
-  // The chunk that follows on position(). Refused whole, with nothing changed: limit_exceeded, checksum_mismatch,
-  // malformed (damaged: ask for it again from position()), out_of_order (repeated or too early: the same),
-  // too_many_requests (the backend is busy: offer the same chunk again later).
+  // Adds the chunk that starts after position(). On an error, the whole chunk is refused and nothing changes:
+  // - limit_exceeded, checksum_mismatch, malformed: The chunk is damaged. Request it again from position().
+  // - out_of_order: The chunk is a duplicate or came too early. Request the chunk after position().
+  // - too_many_requests: The backend is busy. Retry with the same chunk later.
   base::Result<void> add_chunk(std::string_view bytes);
-  // The same for the records of a RecordPiece (remains.hpp), which may be none. They have no checksum of their own.
-  // out_of_order: the first is not behind position().
+  // Like add_chunk(), but adds the records of a RecordPiece (remains.hpp). They have no checksum of their own, and
+  // `records` may be empty. Fails with `out_of_order` if the first record is not after position().
   base::Result<void> add_records(std::string_view records);
-  // The last record taken, after which the next chunk is to begin; RecordId{} before the first.
+  // Returns the id of the last accepted record, or RecordId{} if there is none yet. The next chunk must start after it.
   [[nodiscard]] RecordId position() const { return position_; }
   [[nodiscard]] const SnapshotTotal& so_far() const { return so_far_; }
 
-  // After the last chunk: turns the records into a store and starts to make it durable. Refused with nothing changed:
-  // checksum_mismatch (this is not all, or not what was sent), malformed (leases and keys do not fit together),
-  // too_many_requests (busy: call again later). No chunk is taken afterwards.
+  // Turns the received records into a store and starts to make it durable. Call it after the last chunk, because no
+  // chunk is accepted afterwards. On an error, nothing changes:
+  // - checksum_mismatch: The records are incomplete, or differ from those that were sent.
+  // - malformed: The records are inconsistent, for example the leases do not match the keys.
+  // - too_many_requests: The backend is busy. Retry later.
   base::Result<void> begin_finish(const SnapshotTotal& total);
-  // The same for a caller that knows by itself that every record is there.
+  // Like begin_finish(total), but without comparing the total. It is for a caller that already knows that all records
+  // have arrived.
   base::Result<void> begin_finish();
-  // Call it again and again after begin_finish(): it also starts a flush that the backend has put off. Stays false
-  // while the disk takes nothing, so the owner gives up after a time.
+  // Returns whether the new store is durable. Poll it after begin_finish(), because it also starts a flush that the
+  // backend has postponed. It stays false while the disk accepts no writes, so the owner needs a timeout.
   [[nodiscard]] bool is_durable();
-  // The finished store, once is_durable(); the writer is of no use afterwards. Costs nothing: the index is there.
+  // Returns the finished store. is_durable() must be true, and the writer cannot be used afterwards. The call is cheap,
+  // because the key index is already built.
   [[nodiscard]] std::unique_ptr<Store> take_store();
 
  private:
-  // They have to end with `last`, if that is given.
+  // Checks the records, and adds them to the backend and the indexes. If `last` is given, it must be the id of the last
+  // record.
   base::Result<void> take(std::string_view records, std::optional<RecordId> last);
 
   std::unique_ptr<Backend> backend_;
@@ -147,7 +163,7 @@ class SnapshotWriter {
   SnapshotTotal so_far_;
   bool is_finishing_ = false;
   bool is_flush_started_ = false;
-  bool is_whole_ = true;  // its records make sense together
+  bool is_whole_ = true;  // False if the received records are inconsistent with each other.
 };
 
 }  // namespace whitewater::kv

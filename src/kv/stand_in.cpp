@@ -12,7 +12,8 @@ namespace {
 
 using VisitWhile = std::function<bool(RecordId, std::string_view)>;
 
-// An empty store that claims an applied index must reach no backup and no other member.
+// The view of a placeholder store. Reading it throws, because an empty store that claims an applied index must never
+// reach a backup or another member.
 class StandInView final : public BackendView {
  public:
   explicit StandInView(StoreMeta meta) : meta_(std::move(meta)) {}

@@ -34,7 +34,9 @@ bool takes_tables(const StandbyState& state, MirrorTables::Cause cause) {
 
 }  // namespace
 
-// A fence lets through what etcd's alarm CORRUPT does. A record of the tables would end a revision that is loaded in part.
+// Returns the error for a command that a standby or a fenced cluster must refuse. A fence allows the same commands as
+// etcd's CORRUPT alarm. Quota changes are refused during a load, because a quota record would end a revision that is
+// only partly loaded.
 std::optional<ErrorCode> StandbyCommands::refusal_while_frozen(const Command& command) const {
   if (is_one_of<RaiseLevel, ClosePeers, StandbyCommand>(command)) return std::nullopt;
   if (is_one_of<ChangeQuota>(command) && !standby().is_loading) return std::nullopt;
@@ -83,7 +85,9 @@ CommandResponse StandbyCommands::take_step(const MirrorTables& step) {
   if (!takes_tables(standby(), step.cause)) return ErrorCode::out_of_step;
   for (const std::string& record : step.set) tables_.set_mirrored(record);
   for (const std::string& record : step.removed) tables_.remove_mirrored(record);
-  if (state_.lease_changes == 0 && standby().is_loading) write_standby(standby());  // so it always ends its revision
+  // During a load, this step must always end the current revision. If it has written no record, rewrite the standby
+  // record to do so.
+  if (state_.lease_changes == 0 && standby().is_loading) write_standby(standby());
   return Done{state_.current};
 }
 
@@ -144,7 +148,8 @@ CommandResponse StandbyCommands::take_step(const ChangePhase& step) {
   if (is_switch || is_forced) state.revision = state_.current;
   if (step.phase == StandbyPhase::holding || is_forced) ++state.attempts;
   if (step.phase == StandbyPhase::holding || !step.reason.empty()) state.reason = step.reason;
-  // A source with another history may serve other clients by now, so it is never fenced.
+  // A source whose history has diverged may be serving other clients by now, so it is never fenced. A forced promotion
+  // then goes directly to `promoted`.
   state.phase = is_forced && state.phase == StandbyPhase::diverged ? StandbyPhase::promoted : step.phase;
   if (is_forced) {
     state.is_loading = false;

@@ -1,5 +1,5 @@
-// StandbyCommands: applies the steps of a standby and the fence at its source (standby_steps.hpp), and says which other
-// commands those two refuse. Owned by the Store. Pure.
+// StandbyCommands applies the commands of a standby cluster and the fence command at its source (standby_steps.hpp). It
+// also decides which other commands a standby or a fenced source refuses. The Store owns it. It does no I/O of its own.
 #pragma once
 
 #include "kv/backend.hpp"
@@ -8,28 +8,30 @@
 
 namespace whitewater::kv {
 
-// What the steps need of the keys and their history.
+// The operations on the keys and their history that StandbyCommands needs from the Store.
 class KeySpace {
  public:
   virtual ~KeySpace() = default;
   [[nodiscard]] virtual WriteTxn begin_write() = 0;
   virtual CommandResponse compact(Revision revision) = 0;
-  // A compaction after which watches cannot read the earlier records any more: they are an incomplete history.
+  // Compacts the store at `revision`, and immediately stops watches from reading earlier records, because those records
+  // are an incomplete history.
   virtual void skip_history_upto(Revision revision) = 0;
 };
 
 class StandbyCommands {
  public:
-  // All are the Store's, and outlive it.
+  // All arguments belong to the Store and must outlive this object.
   StandbyCommands(StoreIndexes& indexes, RecordOverlay& overlay, StoreMeta& state, TableCommands& tables,
                   KeySpace& keys)
       : indexes_(indexes), overlay_(overlay), state_(state), tables_(tables), keys_(keys) {}
 
-  // When the store opens: finds the position() of an interrupted load.
+  // Recovers position() if the store was closed while it was loading its source's data. It is called when the store
+  // opens.
   void find_last_loaded(Backend& backend);
   [[nodiscard]] Execution execute(const StandbyCommand& command);
   [[nodiscard]] std::optional<ErrorCode> refusal_while_frozen(const Command& command) const;
-  // See Store.
+  // These two implement Store::is_blank() and Store::position(), and are documented there.
   [[nodiscard]] bool is_blank() const;
   [[nodiscard]] RecordId position() const;
 

@@ -1,8 +1,10 @@
-// What a store knows of its cluster as a standby, and as the source of one (docs/decisions/0025). It is one record, named as
-// leases are (record.hpp). A cluster that has never been either has none. Pure encoding; StandbyCommands has the rules.
+// The standby record holds the cluster's state as a standby, and as the source of a standby (docs/decisions/0025). It
+// is a single record that gets its id in the same way as a lease record (record.hpp). A cluster that has never been a
+// standby or a source has no such record. This file only encodes and decodes; StandbyCommands implements the rules.
 //
-// Bytes: u8 kind (8), u8 phase, u8 flags (1 is loading, 2 was whole, 4 forwards), the source as u64 cluster, index and revision,
-// u32 restarts, u64 load revision, blob load reason, u32 attempts, u64 revision, blob reason, { u64 fence } to the end.
+// Layout: u8 kind (8), u8 phase, u8 flags (1 is_loading, 2 was_whole, 4 forwards), the source's u64 cluster, u64 index
+// and u64 revision, u32 restarts, u64 load_revision, blob load_reason, u32 attempts, u64 revision, blob reason. The
+// remaining bytes are the fence ids, each a u64.
 #pragma once
 
 #include <set>
@@ -18,11 +20,11 @@ namespace whitewater::kv {
 enum class StandbyPhase : std::uint8_t {
   none,
   following,
-  holding,   // a promotion has begun: writes wait, and the source may be fenced
-  fenced,    // the source has confirmed the fence
-  undoing,   // that promotion is given up, and its fence may still be there
-  diverged,  // the source has another history than this store
-  forced,    // promoted without a fence, which is raised if the source comes back
+  holding,   // A promotion has begun. Writes wait, and the source may already be fenced.
+  fenced,    // The source has confirmed the fence.
+  undoing,   // The promotion was abandoned, but its fence may still be raised at the source.
+  diverged,  // The source's history differs from this store's.
+  forced,    // The standby was promoted without a fence. The source will be fenced if it comes back.
   promoted,
 };
 
@@ -36,11 +38,12 @@ enum class Promotion : std::uint8_t {
   forced_from_diverged,  // The source has another history and may serve other clients, so it is never fenced.
 };
 
-// The source at a load. Each later revision of that cluster takes a later entry of its Raft log.
+// Identifies the source cluster and its position when the standby loaded its data. Every later revision of the source
+// needs a later Raft log entry, so the standby can detect a source that was restored from a backup.
 struct SourceMark {
   std::uint64_t cluster = 0;
   std::uint64_t index = 0;
-  Revision revision = 0;  // at that index, or later
+  Revision revision = 0;  // The source's revision at `index`, or a later revision.
   bool operator==(const SourceMark&) const = default;
 };
 
@@ -49,23 +52,35 @@ struct StandbyState {
   static constexpr std::size_t fences_max = 64;
 
   StandbyPhase phase = StandbyPhase::none;
-  bool is_loading = false;  // the keys are no state that the source ever had, so no client may see them
-  bool was_whole = false;   // a load has ended
-  bool forwards = false;    // clients' writes to the source
+  // True while the standby loads data from its source. The keys then form a state that the source never had, so clients
+  // must not see them.
+  bool is_loading = false;
+  // True once a load has completed.
+  bool was_whole = false;
+  // Whether the standby forwards client writes to the source.
+  bool forwards = false;
   SourceMark source{};
-  std::uint32_t restarts = 0;  // loads after a loss
-  Revision load_revision = 0;  // at which the last load ends
-  std::string load_reason{};   // of the last restart
-  std::uint32_t attempts = 0;  // at a promotion; each has a fence of its own
-  Revision revision = 0;       // once promoted: the last one of the source
-  std::string
-      reason{};  // why the last attempt was undone, why the histories differ, or what a forced promotion may lack
-  std::set<std::uint64_t> fences{};  // that standbys have raised against this cluster
+  // The number of times that the standby had to load the source's data again after it could no longer follow.
+  std::uint32_t restarts = 0;
+  // The source revision at which the most recent load ends.
+  Revision load_revision = 0;
+  // The reason for the most recent reload.
+  std::string load_reason{};
+  // The number of promotion attempts. Each attempt uses its own fence.
+  std::uint32_t attempts = 0;
+  // After a promotion, `revision` is the last revision that came from the source.
+  // `reason` explains why the last promotion attempt was undone, why the histories diverged, or which writes a forced
+  // promotion may have lost.
+  Revision revision = 0;
+  std::string reason{};
+  // The ids of the fences that standbys have raised against this cluster.
+  std::set<std::uint64_t> fences{};
 
-  // The source takes the writes, or nobody does.
+  // Returns whether this cluster is a standby that has not been promoted. Writes then go to the source, or are not
+  // accepted at all.
   [[nodiscard]] bool is_standby() const { return phase != StandbyPhase::none && phase < StandbyPhase::forced; }
   [[nodiscard]] bool is_promoting() const { return phase == StandbyPhase::holding || phase == StandbyPhase::fenced; }
-  // No key and no lease changes by this cluster's own decision.
+  // Returns whether this cluster must not change keys or leases by itself, because it is a standby or is fenced.
   [[nodiscard]] bool is_frozen() const { return is_standby() || !fences.empty(); }
   [[nodiscard]] Promotion promotion() const;
   [[nodiscard]] bool was_forced() const { return promotion() > Promotion::planned; }
@@ -79,7 +94,7 @@ struct StandbyState {
 
 [[nodiscard]] bool is_standby_record(std::string_view bytes);
 [[nodiscard]] std::string encode_standby(const StandbyState& state);
-// Errors: malformed.
+// Returns Errc::malformed if `bytes` is not a valid standby record.
 [[nodiscard]] base::Result<StandbyState> decode_standby(std::string_view bytes);
 
 void write_mark(base::ByteWriter& writer, const SourceMark& mark);

@@ -5,7 +5,8 @@
 namespace whitewater::kv {
 namespace {
 
-// Leaves room for every bump.
+// The highest revision that a standby accepts from its source. It leaves room for the revision bumps of forced
+// promotions.
 constexpr Revision mirrored_revision_max = 1LL << 62;
 
 struct StepWriter {
@@ -63,7 +64,8 @@ struct StepWriter {
   }
 };
 
-// Lists grow element by element, so that a false count allocates nothing beyond what the input holds.
+// Decodes a StandbyStep. It grows lists one element at a time, so that a corrupt count cannot allocate more memory than
+// the input holds.
 class StepReader {
  public:
   explicit StepReader(std::string_view bytes) : in_(bytes) {}

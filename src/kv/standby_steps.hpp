@@ -1,9 +1,10 @@
-// The commands of a standby, and the one that fences its source. In the log each is the body of a kv::StandbyCommand. A step
-// that does not fit the store's state is refused with out_of_step, and has no effect. Pure encoding; standby_commands.cpp has the
-// rules.
+// This file defines the commands (steps) of a standby cluster, and the command that fences its source. In the Raft log,
+// each step is the body of a kv::StandbyCommand. A step that is not valid in the store's current state is refused with
+// `out_of_step` and has no effect. This file only encodes and decodes; standby_commands.cpp implements the rules.
 //
-// Bytes: u8 kind, which is the position in StandbyStep from 1 on, then the fields in their order. A list has a u32 count. A
-// record of a key is u64 revision, u32 sub and a blob (record.hpp); in a MirrorRevision it is the blob alone.
+// Layout: u8 kind, which is the step's 1-based position in StandbyStep, then the fields in declaration order. A list
+// starts with a u32 count. A key's record is u64 revision, u32 sub and a blob (record.hpp). In a MirrorRevision it is
+// only the blob.
 #pragma once
 
 #include <string>
@@ -16,27 +17,35 @@
 
 namespace whitewater::kv {
 
-// A lease whose TTL the source has not told yet. It never replaces a lease, and lasts this long after a forced promotion.
+// Returns a placeholder for a lease whose TTL the source has not reported yet. The placeholder never replaces an
+// existing lease. After a forced promotion it expires in one hour.
 [[nodiscard]] inline Lease lease_without_ttl(LeaseId id) { return {.id = id, .ttl_seconds = 3600, .mark = 1}; }
 [[nodiscard]] inline bool lacks_ttl(const Lease& lease) { return lease == lease_without_ttl(lease.id); }
 
-// A forced promotion moves the revision by this much, because the source may have handed out the next ones.
+// A forced promotion advances the revision by this much, because the source may already have given the next revisions
+// to its clients.
 inline constexpr Revision forced_revision_bump = 1'000'000'000;
-// A LoadRecords is applied without a break.
+// The limit on the records in one LoadRecords step. It is needed because the step is applied without yielding.
 inline constexpr std::size_t load_records_max = 2048;
 
-// The next revision. Each change must follow from the keys as they are, and its lease must be there.
+// Applies the source's next revision to the standby. Each change must be consistent with the current state of its key,
+// and its lease must exist.
 struct MirrorRevision {
   Revision revision = 0;
   std::vector<Change> changes;
 };
-// Leases, users, roles, the settings of auth and quotas, as their records. A lease that holds keys is not removed, and a quota
-// is set only while there is no key.
+// Copies changes of leases, users, roles, auth settings and quotas from the source, as encoded records. A lease that
+// still has keys is not removed. A quota is set only while the store has no keys.
 struct MirrorTables {
   enum class Cause : std::uint8_t {
-    load,    // only while the store is loading. No record of a key follows in the present revision
-    poll,    // only while it is not
-    client,  // a lease call that any member has forwarded: only while the phase is `following`
+    // The change is part of a load, and is accepted only while the store is loading. No key record may follow it in the
+    // current revision.
+    load,
+    // The change was found by polling the source, and is accepted only while the store is not loading.
+    poll,
+    // The change results from a client's lease request that any member forwarded to the source. It is accepted only in
+    // the phase `following`.
+    client,
   };
   Cause cause = Cause::poll;
   std::vector<std::string> set{};
@@ -45,11 +54,11 @@ struct MirrorTables {
 struct MirrorCompaction {
   Revision revision = 0;
 };
-// The first one makes an empty store a standby.
+// Starts to load data from the source. The first BeginLoad turns an empty store into a standby.
 struct BeginLoad {
   SourceMark source;
   Revision revision = 0;
-  std::string reason{};  // of a restart; else empty
+  std::string reason{};  // Why the data has to be loaded again, or empty if this is not a reload.
 };
 struct LoadedRecord {
   std::uint32_t sub = 0;
@@ -57,7 +66,8 @@ struct LoadedRecord {
 
   [[nodiscard]] RecordId id() const { return {change.kv.mod_revision, sub}; }
 };
-// Records as they are. They may skip revisions, and end within one. `after` is Store::position().
+// Adds key records from the source to a loading standby, unchanged. The records may skip revisions, and may end in the
+// middle of a revision. `after` must equal Store::position().
 struct LoadRecords {
   RecordId after;
   std::vector<LoadedRecord> records{};
@@ -69,13 +79,14 @@ struct EndLoad {
 };
 struct ChangePhase {
   StandbyPhase phase = StandbyPhase::none;
-  Revision revision = 0;  // from `fenced` to `promoted`: the source's last one, which the store must have
+  // For the change from `fenced` to `promoted`, the source's last revision. The store must be at exactly this revision.
+  Revision revision = 0;
   std::string reason{};
 };
 struct AllowForwarding {
   bool is_allowed = true;
 };
-// At the source. It is fenced while any fence is raised.
+// Raises or removes a fence in the source cluster. The source is fenced while at least one fence is raised.
 struct ChangeFence {
   std::uint64_t id = 0;
   bool is_raised = true;
@@ -84,12 +95,13 @@ struct ChangeFence {
 using StandbyStep = std::variant<MirrorRevision, MirrorTables, MirrorCompaction, BeginLoad, LoadRecords, EndLoad,
                                  ChangePhase, AllowForwarding, ChangeFence>;
 
-// A whole command for the log. A reason is cut to StandbyState::reason_bytes_max.
+// Encodes `step` as a complete command for the Raft log. A reason string is truncated to
+// StandbyState::reason_bytes_max.
 [[nodiscard]] std::string encode_step(const StandbyStep& step);
-// Of StandbyCommand::step. Errors: malformed.
+// Decodes the bytes of StandbyCommand::step. Returns Errc::malformed if they are invalid.
 [[nodiscard]] base::Result<StandbyStep> decode_step(std::string_view bytes);
 
-// What a change adds to a step, at most.
+// Returns an upper bound on the bytes that `change` adds to an encoded MirrorRevision step.
 [[nodiscard]] inline std::size_t step_bytes(const Change& change) {
   return 4 + record_size_bytes(change.is_delete, change.kv.key.size(), change.kv.value.size());
 }

@@ -37,7 +37,8 @@ std::shared_ptr<const RecordSource> with_own_count(const std::shared_ptr<const R
   return {std::make_shared<std::shared_ptr<const RecordSource>>(records), records.get()};
 }
 
-// Keeps its store from being closed. It holds no compaction up, because the backend keeps a view's records by itself.
+// Wraps a view so that the store is not closed while the view exists. It does not delay compactions, because the
+// backend itself keeps the records that a view needs.
 class HeldView final : public BackendView {
  public:
   HeldView(std::unique_ptr<BackendView> view, std::shared_ptr<HeldRevisions> held)
@@ -72,11 +73,11 @@ class HeldRemains final : public Remains {
 
 }  // namespace
 
-// The entry that is applied in part.
+// The state of a log entry that has been only partly applied so far.
 struct Store::Applying {
   WriteTxn writer;
   std::shared_ptr<Txn> txn;
-  SlicedCommand other{};  // instead of a transaction
+  SlicedCommand other{};  // The command being applied, if it is not a transaction (`txn` is null).
 };
 
 Store::Store(std::unique_ptr<Backend> backend) : Store(backend, load_indexes(*backend)) {}
@@ -94,7 +95,9 @@ Store::Store(std::unique_ptr<Backend>& backend, LoadedIndexes loaded)
       state_(backend_->meta()),
       tables_(indexes_, *overlay_, state_),
       standby_(indexes_, *overlay_, state_, tables_, *this) {
-  history_start_ = state_.compacted;  // its removals may have begun in an earlier run
+  // An earlier run may already have removed some records of the last compaction, so the readable history starts at its
+  // revision.
+  history_start_ = state_.compacted;
   compacted_at_start_ = state_.compacted;
   indexes_.quotas->count_restored(*indexes_.keys);
   standby_.find_last_loaded(*backend_);
@@ -105,7 +108,7 @@ Store::~Store() = default;
 
 bool Store::is_held() const { return !held_->empty() || pin_.use_count() > 1; }
 
-// The factors are odd, so that a change of any one number shows.
+// The factors are odd, so that a change in any single input changes the digest.
 std::uint64_t Store::state_digest() const {
   const std::uint64_t revisions = static_cast<std::uint64_t>(state_.current) * 0x9e3779b97f4a7c15ULL +
                                   static_cast<std::uint64_t>(state_.compacted) * 0xc2b2ae3d27d4eb4fULL;
@@ -241,7 +244,8 @@ WriteTxn Store::begin_write() {
   return {*indexes_.keys, *indexes_.leases, *indexes_.quotas, *overlay_, counters_, state_.current};
 }
 
-// etcd makes these two checks in another order than within a transaction.
+// For a plain put, etcd checks the lease before it checks that the key exists. Inside a transaction the order is
+// reversed.
 std::optional<CommandResponse> Store::execute_put(PutRequest&& request, std::string_view value, WorkBudget& budget) {
   WriteTxn writer = begin_write();
   if (!writer.is_lease_known(request.lease)) return ErrorCode::lease_not_found;
@@ -401,7 +405,8 @@ Backend& Store::settled_backend() const {
   try {
     overlay_->finish_write();
   } catch (const StoreDamage&) {
-    // failure() tells it, and the next write throws. The backend's meta record tells whether it has that group.
+    // The exception can be ignored here, because failure() reports the damage and the next write throws. The backend's
+    // meta record shows whether the interrupted write succeeded.
   }
   return *backend_;
 }
@@ -428,7 +433,7 @@ std::unique_ptr<Remains> Store::open_remains() const {
 
 bool Store::is_obsolete_put(RecordId id, std::string_view key, Revision compacted) const {
   WW_ASSERT(history_start_ <= compacted);
-  const Revision upto = std::min(compacted, state_.current);  // not into an entry that is half applied
+  const Revision upto = std::min(compacted, state_.current);  // Ignore the changes of a half-applied entry.
   if (id.main > upto) return false;
   const IndexEntry* entry = indexes_.keys->find(key);
   const std::size_t marks = entry == nullptr ? 0 : entry->marks_upto(upto);
@@ -451,8 +456,9 @@ std::unique_ptr<HeldRevisions::Hold> Store::hold(Revision revision) const {
 
 Revision Store::physically_compacted_revision() const { return backend_->meta().compaction_finished; }
 
-// Carries out only compactions that the backend already holds. The records that made others obsolete are then in the
-// backend too. A crash that loses the newest groups loses the removals first, because they were written later.
+// Only compactions that are already persisted in the backend are carried out. The records that made the removed ones
+// obsolete are then in the backend too. If a crash loses the newest writes, it loses the removals first, because they
+// were written later.
 bool Store::compact_step(std::size_t max_records) {
   WW_ASSERT(max_records > 0);
   const auto has_more = [&] { return backend_->meta().compaction_finished < removable_upto(); };
@@ -470,7 +476,8 @@ bool Store::compact_step(std::size_t max_records) {
 
 bool Store::is_compaction_erasing() const { return walk_ && walk_->is_erasing(); }
 
-// A read that takes its time needs the records of its revision.
+// Returns the revision up to which obsolete records may be removed. A long-running read holds it back, because that
+// read still needs the records of its revision.
 Revision Store::removable_upto() const { return std::min(backend_->meta().compacted, held_->lowest()); }
 
 bool Store::may_name_erased() const {
@@ -484,11 +491,13 @@ std::uint64_t Store::written_units() const {
 ImageStatus Store::image_status() const { return images_->status(written_units(), state_.current, state_.compacted); }
 
 bool Store::begin_image() {
-  if (standby().is_loading) return false;  // an image ends with a whole revision
+  // An index image must end with a complete revision, and a loading standby can be in the middle of one.
+  if (standby().is_loading) return false;
   const Revision finished = backend_->meta().compaction_finished;
   if (walk_ || finished < std::min(state_.compacted, held_->lowest()) || may_name_erased()) return false;
   if (!images_->begin({state_.current, state_.lease_changes, finished}, written_units())) return false;
-  // The erases of a compaction raise no index, so nothing else tells when they are durable.
+  // Flush explicitly, because the deletions of a compaction do not advance the applied index, and nothing else would
+  // show when they are durable.
   if (finished >= 0 && images_->is_compaction_new(finished)) flush_async();
   return true;
 }
@@ -518,7 +527,8 @@ std::uint64_t Store::hash() const {
     const std::size_t upto = entry.marks_upto(state_.compacted);
     for (std::size_t i = upto == 0 ? 0 : upto - 1; i < entry.mark_count(); ++i) {
       const RecordMark mark = entry.mark(i);
-      // A tombstone at or below the compaction may or may not have been removed yet; no read can tell.
+      // Skip a tombstone at or below the compaction revision. It may or may not have been removed yet, and no read can
+      // see the difference.
       if (mark.tombstone && mark.main <= state_.compacted) continue;
       if (mark.main <= state_.current) ids.push_back(mark.id());
     }
@@ -532,7 +542,8 @@ std::uint64_t Store::hash() const {
     hash = mix(hash ^ (static_cast<std::uint64_t>(ids[i].sub) << 32 | sums[i]));
   }
   if (state_.are_peers_closed) hash = mix(~hash);
-  if (state_.level == 0) return hash;  // the same as of a member that knows no levels
+  // At feature level 0, the hash must equal the hash of a member whose version has no feature levels.
+  if (state_.level == 0) return hash;
   hash = mix(hash ^ state_.level);
   hash = mix(hash ^ indexes_.auth->checksum());
   for (const auto& [id, entry] : indexes_.leases->all()) hash = mix(hash ^ base::crc32c(encode_record(entry.lease)));
@@ -544,7 +555,7 @@ std::uint64_t Store::record_bytes() const { return indexes_.keys->record_bytes()
 
 std::uint64_t Store::index_bytes() const { return indexes_.keys->memory_bytes() + indexes_.leases->memory_bytes(); }
 
-// A backend that compresses may take less than its records.
+// `total_bytes` is at least record_bytes(), although a backend that compresses may use less space than that.
 StoreSize Store::size() const {
   return {.keys = indexes_.keys->keys_alive(),
           .overlay_bytes = overlay_->bytes(),

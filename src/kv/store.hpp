@@ -1,20 +1,24 @@
-// Store: the replicated state machine. Applies commands of the Raft log in order and answers reads at any revision
-// since the last compaction, with etcd's semantics. Owned by the replica, single-threaded, deterministic: the same log
-// gives the same responses, revisions and hash() on every member. Does not talk to clients, does not wait, and has no
-// clock; when a lease expires is the lessor's concern (replica/lessor.hpp). Watches are not in it. It applies the commands
-// for keys itself, and hands the others to TableCommands and StandbyCommands.
+// Store is the replicated state machine. It applies the commands of the Raft log in order, and serves reads at any
+// revision since the last compaction, with etcd's semantics. The replica owns it and uses it on one thread. It is
+// deterministic: the same log gives the same responses, revisions and hash() on every member.
 //
-// Three indexes, each at most the one before:
-//   applied_index()          visible to reads; may run ahead of this member's own log (a leader applies what its
-//                            followers hold durably before its own write has ended)
-//   persisted_index()        in the backend; never past what persist_some() was told is durable in this member's log
-//   durable_applied_index()  flushed by the backend: survives a power cut, the log may be released up to here
-// Between the first two a record lives in an overlay in memory that reads see.
+// The store does not talk to clients, does not wait, and has no clock. The lessor decides when a lease expires
+// (replica/lessor.hpp), and watches are implemented elsewhere. The store applies the commands for keys itself, and
+// passes the others to TableCommands and StandbyCommands.
 //
-// Whatever reads or writes records may throw StoreDamage (kv/damage.hpp), and failure() says so from then on. After a read
-// the store goes on as before. After apply_some(), persist_some() or compact_step() an entry may be half applied: the store
-// may then be asked for its sizes, indexes, revisions, digests(), open_remains() and is_obsolete_put(), be told to
-// give_up_images(), and be destroyed.
+// The store tracks three log indexes, and each is at most the previous one:
+// - Entries up to applied_index() are visible to reads. This index may be ahead of this member's own log, because a
+//   leader applies what its followers hold durably before its own write has finished.
+// - Entries up to persisted_index() are in the backend. This index never exceeds the `durable` argument of
+//   persist_some(), which is the end of what is durable in this member's log.
+// - Entries up to durable_applied_index() have been flushed by the backend and survive a power failure. The log may be
+//   truncated up to this index.
+// Records that are applied but not yet persisted are kept in an in-memory overlay, which reads also see.
+//
+// Any method that reads or writes records may throw StoreDamage (kv/damage.hpp), and failure() reports the damage from
+// then on. If a read throws, the store remains usable. If apply_some(), persist_some() or compact_step() throws, an
+// entry may be half applied. The caller may then only query sizes, indexes and revisions, call digests(),
+// open_remains(), is_obsolete_put() or give_up_images(), or destroy the store.
 #pragma once
 
 #include <cstdint>
@@ -48,36 +52,41 @@ class ReadView;
 class SnapshotReader;
 class Txn;
 
-// What an entry's client is told.
+// The result of applying a log entry, for the client that sent the request.
 struct Applied {
   CommandResponse response;
-  // If the answer has pairs, they are still to be read. Then this gives the response, and `response` is a Done.
+  // Set if the response contains key-value pairs that have not been read yet. In that case this transaction produces
+  // the real response, and `response` holds only a Done.
   std::shared_ptr<Txn> unread{};
 };
 
-// While the overlay is larger, persist_some() waits for a busy backend instead of leaving records in memory.
+// The limit on the size of records that are applied but not yet persisted. Above it, persisting waits for a busy
+// backend instead of leaving the records in memory.
 inline constexpr std::size_t overlay_bytes_max = 64UL << 20;
 
-// Since this process began; what a transaction does is counted too. As etcd's metrics count.
+// Operation counts since this process started, including the operations inside transactions. They are counted in the
+// same way as etcd's metrics.
 struct StoreCounters {
   std::uint64_t puts = 0;
-  std::uint64_t deletes = 0;  // keys deleted
+  std::uint64_t deletes = 0;  // The number of keys deleted.
   std::uint64_t ranges = 0;
   std::uint64_t txns = 0;
-  std::uint64_t put_bytes = 0;  // keys and values
+  std::uint64_t put_bytes = 0;  // The total size of the keys and values that were put.
   std::uint64_t quota_refusals = 0;
 };
 
 struct StoreSize {
-  std::uint64_t keys = 0;           // alive now
-  std::uint64_t overlay_bytes = 0;  // applied and not yet persisted
-  std::uint64_t in_use_bytes = 0;   // Store::record_bytes
-  std::uint64_t total_bytes = 0;    // what the backend takes, garbage included; never less than in_use_bytes
+  std::uint64_t keys = 0;           // The number of keys that exist now.
+  std::uint64_t overlay_bytes = 0;  // The size of the records that are applied but not yet persisted.
+  std::uint64_t in_use_bytes = 0;   // The size of the keys and their history (Store::record_bytes()).
+  // The space that the backend uses, including garbage. It is never less than `in_use_bytes`.
+  std::uint64_t total_bytes = 0;
 };
 
 class Store final : private KeySpace {
  public:
-  // Builds the index (index_loader.hpp). Throws StoreDamage when records cannot be read or make no sense.
+  // Opens the store and builds its in-memory index (index_loader.hpp). Throws StoreDamage if records are unreadable or
+  // inconsistent.
   explicit Store(std::unique_ptr<Backend> backend);
   ~Store() override;
   Store(const Store&) = delete;
@@ -85,179 +94,215 @@ class Store final : private KeySpace {
 
   [[nodiscard]] Index applied_index() const;
   [[nodiscard]] Index persisted_index() const;
-  [[nodiscard]] Index durable_applied_index() const;  // any thread
+  [[nodiscard]] Index durable_applied_index() const;  // Any thread may call this.
   [[nodiscard]] Revision current_revision() const;
-  [[nodiscard]] Revision compact_revision() const;  // -1: never compacted
+  [[nodiscard]] Revision compact_revision() const;  // Returns -1 if the store was never compacted.
 
-  // The next entry of the log, `index` == applied_index() + 1. A command that does not decode is answered with
-  // malformed_command on every member alike. A command that fails has no effect but the applied index.
-  // Nothing when the budget was not enough: call it again with the same entry. Reads see the earlier revision meanwhile.
+  // Applies the next log entry, whose `index` must be applied_index() + 1. Returns nullopt if the budget ran out. The
+  // caller must then call it again with the same entry, and reads see the previous revision until it has finished.
+  //
+  // A command that does not decode gets the response `malformed_command` on every member. A command that fails has no
+  // effect except to advance the applied index.
   [[nodiscard]] std::optional<Applied> apply_some(Index index, std::string_view encoded_command, WorkBudget& budget);
-  // Prefetching overlaps the cache misses of a batch, before the commands are applied or the keys are read.
+  // These three prefetch data into the CPU cache before a batch of commands is applied or a batch of keys is read, so
+  // that the batch's cache misses overlap.
   void prefetch_commands(std::span<const std::string_view> encoded_commands) const;
   void prefetch_keys(std::span<const std::string_view> keys) const;
   void prefetch_pairs(std::span<const std::string_view> keys) const;
-  // An entry is applied in part. The keys of leases() show that part.
+  // Returns whether an entry is only partly applied. The key lists in leases() already reflect the applied part.
   [[nodiscard]] bool is_applying() const { return applying_ != nullptr; }
-  // A whole entry and its answer without a break, for callers that have no reactor.
+  // Applies a whole entry and builds its response without yielding. It is for callers that have no event loop.
   [[nodiscard]] CommandResponse apply(Index index, std::string_view encoded_command);
-  // Applies an entry that is not a command (no-op, configuration).
+  // Applies an entry that is not a command, such as a no-op or a configuration entry.
   void advance(Index index);
-  // Applies a configuration entry. Its payload is kept with the records, because the log entry will be released.
+  // Applies a configuration entry. The store keeps its payload, because the entry will eventually be truncated from the
+  // log.
   void set_configuration(Index index, std::string_view encoded);
-  // Replaces the names and ids in the configuration, durably on return. For a store that becomes that of another
-  // cluster, before anything is applied. With a `revision` the store goes on there, and all before it counts as
-  // compacted. No record is newer than that revision, and none is obsolete.
+  // Replaces the stored configuration with one that has other names and ids, and makes the change durable before it
+  // returns. It is for a store that moves to another cluster, and must be called before any entry is applied.
+  //
+  // If `revision` is given, the store continues at that revision, and everything before it counts as compacted. The
+  // store must then hold no record that is newer than `revision`, and no obsolete record.
   void rename_configuration(std::string_view encoded, std::optional<Revision> revision = std::nullopt);
-  // What this cluster uses: see kv::Level.
+  // Returns the feature level that this cluster uses (see kv::Level).
   [[nodiscard]] Level level() const { return state_.level; }
   [[nodiscard]] const LeaseTable& leases() const { return *indexes_.leases; }
   [[nodiscard]] const AuthTable& auth() const { return *indexes_.auth; }
   [[nodiscard]] const QuotaTable& quotas() const { return *indexes_.quotas; }
   [[nodiscard]] const StandbyState& standby() const { return indexes_.standby->state; }
-  // Another one after each change of standby(); zero before the first.
+  // Returns a value that changes with every change of standby(). It is zero before the first change.
   [[nodiscard]] RecordId standby_version() const { return indexes_.standby->record; }
-  // It has never had a key, and has no lease, user or role: it may become a standby.
+  // Returns whether the store may become a standby. That requires that it has never had a key, and has no lease, user,
+  // role or standby state.
   [[nodiscard]] bool is_blank() const { return standby_.is_blank(); }
-  // The next record of a key comes after this. Only a load stops within a revision.
+  // Returns the record id after which the next key record will be written. It is in the middle of a revision only while
+  // a standby loads its source's data.
   [[nodiscard]] RecordId position() const { return standby_.position(); }
   [[nodiscard]] bool are_peers_closed() const { return state_.are_peers_closed; }
-  // The entry of the last ClosePeers since this store was opened; zero: none.
+  // Returns the log index of the last ClosePeers command applied since the store was opened, or zero if there was none.
   [[nodiscard]] Index closure_index() const { return closure_index_; }
-  // The changes since the last call, in order. None are noted while a store opens.
+  // Returns the lease changes since the previous call, in order. Leases that are loaded while the store opens are not
+  // reported.
   [[nodiscard]] std::vector<LeaseChange> take_lease_changes() { return tables_.take_lease_changes(); }
-  // The configuration as last applied; empty before the first one.
+  // Returns the last applied cluster configuration in encoded form, or an empty string if none was applied yet.
   [[nodiscard]] std::string_view configuration() const { return state_.configuration.view(); }
 
-  // Reads at applied_index(), without a break. The request has passed check_request; errors: compacted, future_revision.
+  // Executes a range request at applied_index() without yielding. The request must have passed check_request. Fails
+  // with `compacted` or `future_revision`.
   [[nodiscard]] RangeResult range(const RangeRequest& request) const;
-  // The pair that the key had before this revision, which is not compacted; nothing: it had none. A watcher that asks will
-  // ask again at the key's next change, so the cache takes the new records instead of this one.
+  // Returns the pair that `key` had just before `revision`, or nullopt if it did not exist. `revision` must not be
+  // compacted. A watcher that calls this will call it again at the key's next change, so the store caches the next
+  // records written instead of the one that it reads here.
   [[nodiscard]] std::optional<KeyValue> pair_before(std::string_view key, Revision revision) const;
-  // The record for which that would have to ask the backend; nothing if it is in memory, or if there is none.
+  // Returns the id of the record that pair_before() would have to read from the backend. Returns nullopt if that record
+  // is in memory, or if the key did not exist.
   [[nodiscard]] std::optional<RecordId> uncached_record_before(std::string_view key, Revision revision) const;
-  // range() in pieces: the next one of `read`, which stays with this store.
+  // Performs the next step of a range read. All steps of one `read` must use the same store.
   [[nodiscard]] std::optional<ErrorCode> read_on(RangeRead& read) const;
-  // All of a read of one key, whose pair is used before the store changes. False: it would be refused.
+  // Performs a complete read of a single key, and returns false if the read fails. It does not protect the revision
+  // from compaction, so the caller must use the result before the store changes.
   [[nodiscard]] bool locate_key(RangeRead& read) const;
-  // See RangeRead::read_located.
+  // Loads the pairs that the last step of `read` has only located (see RangeRead::read_located).
   void read_located(RangeRead& read) const;
-  // Visits a record that persisted_records() does not have yet. False: they have it.
+  // Visits the record `id` if it is applied but not yet persisted. Otherwise it returns false, and the record must be
+  // read from persisted_records().
   [[nodiscard]] bool read_unpersisted(RecordId id, const RecordSource::Visit& visit) const;
   [[nodiscard]] const std::shared_ptr<const RecordSource>& persisted_records() const;
-  // persisted_records() for a read that goes on in another thread, which may also destroy the pin. While it lives, compactions leave
-  // what this revision needs.
+  // Returns a handle (a pin) to persisted_records() for a read that continues on another thread. While the pin exists,
+  // compactions keep the records that `revision` needs. The other thread may destroy the pin.
   [[nodiscard]] std::shared_ptr<const RecordSource> pin(Revision revision) const;
-  // A pin for every revision that is not compacted now. All callers share one, so it allocates nothing.
+  // Like pin(), but protects every revision that is not compacted now. All callers share one pin, so a call normally
+  // does not allocate.
   [[nodiscard]] const std::shared_ptr<const RecordSource>& pin_uncompacted() const;
-  // A read in pieces is under way, or a pin lives.
+  // Returns whether a multi-step read, a view or a pin still uses the store.
   [[nodiscard]] bool is_held() const;
-  // The next piece of what changed. Errors: compacted.
+  // Reads the next batch of changes from the history into `read`. Fails with `compacted` if those changes are no longer
+  // available.
   [[nodiscard]] std::optional<ErrorCode> read_on(HistoryRead& read) const;
-  // Every change from this revision on can be read. At or below compact_revision(), because a compaction removes
-  // records only a while after it was applied.
+  // Returns the revision from which every change can still be read. It can be lower than compact_revision(), because a
+  // compaction removes its records only some time after it was applied.
   [[nodiscard]] Revision history_start() const { return history_start_; }
-  // Where a reader of the history that wants this range alone may begin; see KeyIndex::first_change.
+  // Returns the revision at or after `from` at which a history read for this key range can start without missing a
+  // change. Returns nullopt if the range has not changed since `from`. See KeyIndex::first_change.
   [[nodiscard]] std::optional<Revision> first_change(std::string_view key, std::string_view range_end,
                                                      Revision from) const;
-  // The next part of its walk; true when that has ended.
+  // Continues the scan of the key index with which `survey` collects statistics by prefix. Returns true when the scan
+  // has finished.
   [[nodiscard]] bool survey_some(PrefixSurvey& survey, WorkBudget& budget) const;
-  // A transaction that is_read_only(), at applied_index(). Call Txn::read_some before anything else happens to the store.
+  // Starts a transaction at applied_index(). The request must satisfy is_read_only(). Call Txn::read_some() before any
+  // other operation on the store.
   [[nodiscard]] std::shared_ptr<Txn> begin_read(TxnRequest request) const;
 
-  // Everything up to `durable` is durable in this member's own log: moves what is applied up to there into the backend.
-  // Leaves it for the next call while the backend is busy, as long as no more than `overlay_max` bytes wait.
-  // Does the work of one group, or hands it to the backend's thread; true when it could go on at once.
+  // Moves applied entries up to `durable` into the backend. The caller guarantees that they are durable in this
+  // member's log. One call writes one batch or passes it to the backend's thread, and returns true if another call
+  // could continue immediately. If the backend is busy, the work is left for a later call, unless more than
+  // `overlay_max` bytes are waiting.
   bool persist_some(Index durable, std::size_t overlay_max, GroupLimits limits);
-  // Calls persist_some and waits for each write. A busy backend still leaves up to `overlay_bytes_max` bytes for a later call.
+  // Calls persist_some() repeatedly and waits for each write. If the backend is busy, up to `overlay_bytes_max` bytes
+  // may still be left for a later call.
   void persist_upto(Index durable);
-  // So many applied entries wait for the backend, or so many bytes, or a large entry is on its way there.
+  // Returns whether the applied data that is not yet persisted has reached `entries` entries or `bytes` bytes, or
+  // whether a large entry is being written to the backend.
   [[nodiscard]] bool has_unpersisted(std::size_t entries, std::size_t bytes) const;
-  // More than `overlay_max` bytes wait behind a large entry that is on its way to the backend: apply nothing more.
+  // Returns whether a large entry is being written to the backend while more than `overlay_max` bytes wait to be
+  // persisted. The caller must then stop applying entries.
   [[nodiscard]] bool is_backlogged(std::size_t overlay_max) const;
-  // Starts a flush; durable_applied_index() reaches the present persisted_index() when it is done.
+  // Starts a flush. When it finishes, durable_applied_index() reaches the value that persisted_index() has now.
   void flush_async();
-  // Flushes and waits: for shutdown.
+  // Flushes the backend and waits for the flush to finish. It is meant for shutdown.
   void flush();
 
-  // The store as it is at persisted_index(), to be sent to another member (kv/snapshot.hpp). The store goes on
-  // meanwhile; it outlives the reader.
+  // Returns a reader of the store's state at persisted_index(), to be sent to another member (kv/snapshot.hpp). The
+  // store can keep changing meanwhile, and must outlive the reader.
   [[nodiscard]] std::unique_ptr<SnapshotReader> open_snapshot() const;
-  // The state at persisted_index(), for a backup. The store is_held() while the view lives.
+  // Returns a view of the state at persisted_index(), for a backup. is_held() is true while the view exists.
   [[nodiscard]] std::unique_ptr<BackendView> open_view() const;
-  [[nodiscard]] std::unique_ptr<BackendView> open_brief_view() const;  // see Backend
-  // What can still be read of that state, in a store that is damaged. The store is_held() while they live. From now on its
-  // files stand still: a write throws StoreDamage, and a flush does nothing. Null: its meta record is not known.
+  // Like open_view(), but for frequent reads that finish quickly (see Backend::open_brief_view()).
+  [[nodiscard]] std::unique_ptr<BackendView> open_brief_view() const;
+  // Returns what can still be read of a damaged store at persisted_index(), or null if its meta record is unknown.
+  // is_held() is true while the result exists. After this call the store's files no longer change: a write throws
+  // StoreDamage, and a flush does nothing.
   [[nodiscard]] std::unique_ptr<Remains> open_remains() const;
-  // Whether a record at or below `compacted` supersedes this put, or a compaction has removed it. Reads no record. False
-  // for a put that this store has not reached. history_start() <= `compacted`.
+  // Returns whether a record at or below the revision `compacted` supersedes the put `id`, or a compaction has already
+  // removed the put. Returns false for a put that this store has not applied yet. It reads no record. `compacted` must
+  // be at least history_start().
   [[nodiscard]] bool is_obsolete_put(RecordId id, std::string_view key, Revision compacted) const;
-  // The records of the keys after `after`, up to current_revision(), until `visit` returns false.
+  // Visits the key records after `after` in order, up to current_revision(), until `visit` returns false.
   void for_each_change_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const;
   [[nodiscard]] const TableJournal& journal() const { return tables_.journal(); }
-  // Until it is destroyed, compactions leave the records from this revision on where they are.
+  // Keeps compactions from removing the records from `revision` on, until the returned object is destroyed.
   [[nodiscard]] std::unique_ptr<HeldRevisions::Hold> hold(Revision revision) const;
 
-  // Removes up to about `max_records` obsolete records of a persisted compaction; true while more are left. Bounded
-  // work, to be called between other things.
+  // Removes up to about `max_records` records that a persisted compaction has made obsolete, and returns true if more
+  // are left. Each call does bounded work, so that it can be interleaved with other work.
   bool compact_step(std::size_t max_records);
-  // The next step erases records in the backend, which the index has forgotten before.
+  // Returns whether the next compact_step() will delete records from the backend. Those records have already been
+  // removed from the index.
   [[nodiscard]] bool is_compaction_erasing() const;
-  // Compactions up to this revision have removed their records (what `physical` waits for); -1: none.
+  // Returns the revision up to which compactions have removed their records, or -1 if none has. A compaction request
+  // with `physical` set waits for this revision.
   [[nodiscard]] Revision physically_compacted_revision() const;
-  // See Backend.
+  // Starts to return the space of deleted records to the file system (see Backend).
   void start_defragmentation() { backend_->start_defragmentation(); }
   [[nodiscard]] BackgroundWork defragmentation() { return backend_->defragmentation(); }
 
   [[nodiscard]] const StoreOpening& opening() const { return opening_; }
   [[nodiscard]] ImageStatus image_status() const;
-  // Begins a new image of the index. False: not now, as during a compaction, which also ends a draft.
+  // Starts to write a new index image (a copy of the key index on disk). Returns false if that is not possible now, for
+  // example during a compaction. A compaction also cancels an unfinished image.
   [[nodiscard]] bool begin_image();
-  // Bounded work on the draft, to be called between other things.
+  // Does up to `units` of work on the unfinished index image, so that it can be interleaved with other work.
   void image_step(std::size_t units);
-  // For a store that may be damaged: its next start reads every record. Waits for the disk.
+  // Stops using index images for a store that may be damaged, so that its next start reads every record. It waits for
+  // the disk.
   void give_up_images() const;
-  // Whether the index agrees with these records (remains.hpp) of a view whose meta record is `meta`. Returns a sentence if not.
+  // Checks that the key index agrees with `records` (encoded as in remains.hpp), which come from a view whose meta
+  // record is `meta`. Returns a description of the first mismatch, or nullopt if there is none.
   [[nodiscard]] std::optional<std::string> check_index(const StoreMeta& meta, std::string_view records) const;
 
-  // A hash of the logical content: revisions, and every record that a read can reach. Independent of physical
-  // compaction, of the overlay and of the backend. Reads every record: for checks, not for the hot path.
+  // Returns a hash of the logical content, which is the revisions and every record that a read can reach. It does not
+  // depend on physical compaction, on what has been persisted, or on the backend. It reads every record, so it is meant
+  // for checks and not for the hot path.
   [[nodiscard]] std::uint64_t hash() const;
   [[nodiscard]] StoreSize size() const;
-  // What the keys and their history take. Follows from the log alone, but for how far a compaction has got: so all
-  // members agree on it, whatever their backends do. A look at a number, unlike size().
+  // Returns the size of the keys and their history. It depends only on the log and on the progress of compactions, so
+  // members agree on it regardless of their backends. Unlike size(), it only reads a counter.
   [[nodiscard]] std::uint64_t record_bytes() const;
-  // What the index of the keys, their history and the leases takes in memory. Members agree on it in the same way.
+  // Returns the memory used by the index of the keys, their history and the leases. It depends only on the log and on
+  // the progress of compactions, so members agree on it.
   [[nodiscard]] std::uint64_t index_bytes() const;
   [[nodiscard]] std::optional<BackendFailure> failure() const { return backend_->failure(); }
-  // See Backend.
+  // Records damage that the caller has found, so that failure() reports it from now on (see Backend).
   void note_damage(const std::string& sentence) const { backend_->note_damage(sentence); }
-  // See Backend.
+  // Clears the recorded damage after all files have been read back intact. Returns false if a failure remains (see
+  // Backend).
   [[nodiscard]] bool forget_damage() const { return backend_->forget_damage(); }
   [[nodiscard]] std::vector<TableFile> tables() const { return backend_->tables(); }
   [[nodiscard]] std::function<FilesCheck()> files_check() const { return backend_->files_check(); }
-  // False: a compaction has replaced it, so its file may be gone.
+  // Returns whether this SST file is still part of the store. If not, a RocksDB compaction has replaced it, and the
+  // file may have been deleted.
   [[nodiscard]] bool has_table(const TableFile& table) const;
   [[nodiscard]] const AppliedDigests& digests() const { return *digests_; }
   [[nodiscard]] const StoreCounters& counters() const { return counters_; }
-  // Test hook: the index's own invariants; aborts when one is broken.
+  // Checks the invariants of the in-memory indexes, and aborts if one is violated. It is meant for tests.
   void check_invariants() const;
 
  private:
   friend class SnapshotWriter;
-  // With the indexes of the backend's records, built already.
+  // Constructs a store from a backend and the indexes that were already built from its records.
   Store(std::unique_ptr<Backend> backend, StoreIndexes indexes);
   Store(std::unique_ptr<Backend>& backend, LoadedIndexes loaded);
 
   struct Applying;
 
   [[nodiscard]] ReadView view() const;
-  // For writes, flushes and views: no group is being written any more.
+  // Waits for any background write to finish, and returns the backend. Use it before a write, a flush or a new view.
   [[nodiscard]] Backend& settled_backend() const;
   [[nodiscard]] WriteTxn begin_write() override;
   CommandResponse compact(Revision revision) override;
   void skip_history_upto(Revision revision) override;
-  // These return nothing for a command that may be long. They leave it in applying_, for go_on_applying().
+  // The execute functions return nullopt for a command that may take long. They store that command in `applying_`, and
+  // go_on_applying() continues it.
   std::optional<CommandResponse> execute(Command&& command, std::string_view put_value, const Actor& actor,
                                          WorkBudget& budget);
   std::optional<CommandResponse> execute_later_command(const Command& command);
@@ -265,9 +310,9 @@ class Store final : private KeySpace {
   std::optional<CommandResponse> execute_txn(Command command);
   std::optional<Applied> go_on_applying(WorkBudget& budget);
   [[nodiscard]] std::uint64_t written_units() const;
-  // The index may name records that an unfinished compaction of an earlier run has erased.
+  // Returns whether the index may still refer to records that an unfinished compaction of an earlier run has deleted.
   [[nodiscard]] bool may_name_erased() const;
-  // Of the state beside the keys.
+  // Returns a digest of all replicated state other than the keys.
   [[nodiscard]] std::uint64_t state_digest() const;
   void begin_digests();
   [[nodiscard]] Revision removable_upto() const;
@@ -278,19 +323,21 @@ class Store final : private KeySpace {
   std::unique_ptr<ImageKeeper> images_;
   std::unique_ptr<RecordOverlay> overlay_;
   std::shared_ptr<HeldRevisions> held_;
-  // What pin_uncompacted() has given out since the last compaction.
+  // The pin that pin_uncompacted() has been returning since the last compaction.
   mutable std::shared_ptr<const RecordSource> pin_;
-  StoreMeta state_;  // as applied; only the backend keeps compaction_finished up to date
+  // The store's metadata as of the last applied entry. Its `compaction_finished` is stale, because only the backend's
+  // copy is kept up to date.
+  StoreMeta state_;
   TableCommands tables_;
   StandbyCommands standby_;
   Revision history_start_ = -1;
   Revision compacted_at_start_ = -1;
   std::uint64_t configuration_digest_ = 0;
   Index closure_index_;
-  mutable StoreCounters counters_;  // reads count, too
+  mutable StoreCounters counters_;  // Mutable because const reads are counted too.
   std::unique_ptr<AppliedDigests> digests_;
   std::unique_ptr<Applying> applying_;
-  std::unique_ptr<CompactionWalk> walk_;  // while records of a compaction are being removed
+  std::unique_ptr<CompactionWalk> walk_;  // Set while the obsolete records of a compaction are being removed.
 };
 
 }  // namespace whitewater::kv

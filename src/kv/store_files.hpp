@@ -1,12 +1,14 @@
-// StoreFolder: what the folder of a store in RocksDB holds, by names and sizes, and what may be tried when that does
-// not fit together, as after a power failure on a disk that loses what it has promised to keep. Pure:
-// rocksdb/folder.cpp reads the folder and rocksdb/repair.cpp tries the remedies.
+// StoreFolder describes the files in the directory of a RocksDB store, by name and size. This file also decides which
+// repairs to try when those files are inconsistent, for example after a power failure on a disk that loses synced
+// writes. It does no I/O: rocksdb/folder.cpp reads the directory, and rocksdb/repair.cpp tries the repairs.
 //
-// RocksDB keeps the list of its tables in one place, the manifest, and the manifest's name in one place, CURRENT. A
-// folder without that list still holds tables of compactions that were cut off or not yet cleaned up after, and with
-// them deleted keys would come back. So the store notes the list a second time, in the file INVENTORY, which RocksDB
-// and older versions ignore. Every state that RocksDB has had is a whole prefix of history, also one that is a little
-// old: the Raft log holds what follows, and the server refuses a log that does not.
+// RocksDB lists its SST files (tables) only in the manifest, and names the manifest only in CURRENT. If that list is
+// lost, the directory alone cannot replace it. The directory may still hold files from compactions that were
+// interrupted or not yet cleaned up, and using them would bring deleted keys back. So the store keeps a second copy of
+// the list in the file INVENTORY, which RocksDB and older versions ignore.
+//
+// A slightly outdated list is still usable, because every state that RocksDB has had is a complete prefix of the
+// history. The Raft log holds the entries that follow, and the server refuses a log that does not.
 #pragma once
 
 #include <algorithm>
@@ -24,15 +26,18 @@
 
 namespace whitewater::kv {
 
-// u32 magic, u16 version, u64 manifest, u64 its bytes, u32 their CRC-32C, u32 count, that many tables, u32 CRC-32C of all
-// before it; little-endian. A table is its u64 number and, from version 2 on, its id as a blob.
+// The contents of the file INVENTORY. Its little-endian layout is: u32 magic, u16 version, u64 manifest number, u64
+// manifest size, u32 CRC-32C of the manifest, u32 table count, the tables, and u32 CRC-32C of all preceding bytes. Each
+// table (SST file) is its u64 number and, from version 2 on, its id as a blob.
 struct StoreInventory {
-  std::uint64_t manifest = 0;        // its number
-  std::uint64_t manifest_bytes = 0;  // it only grows
-  // Needed because RocksDB takes zeroes in the manifest for its end, and would then use an older list as the newest.
+  std::uint64_t manifest = 0;        // The manifest's file number.
+  std::uint64_t manifest_bytes = 0;  // The manifest's size when the inventory was taken. A manifest only grows.
+  // The CRC-32C of the manifest's first `manifest_bytes`. It is needed because RocksDB treats zeroes in the manifest as
+  // its end, and would then use an outdated list of files.
   std::uint32_t manifest_checksum = 0;
-  std::set<std::uint64_t> tables;  // their numbers
-  // By number (rocksdb/table_origin.hpp). Version 1 has none, and a table that could not be read has none.
+  std::set<std::uint64_t> tables;  // The file numbers of the SST files.
+  // The unique ids of the SST files, keyed by file number (rocksdb/table_origin.hpp). A version 1 inventory has no ids,
+  // and a file that could not be read has no id.
   std::map<std::uint64_t, std::string> ids{};
   bool operator==(const StoreInventory&) const = default;
 };
@@ -57,7 +62,8 @@ inline constexpr std::size_t table_id_bytes_max = 64;
   return out;
 }
 
-// Empty when it is damaged or newer: the store does not depend on it.
+// Returns nullopt if the inventory is damaged or has a newer format. That is not an error, because the store can open
+// without it.
 [[nodiscard]] inline std::optional<StoreInventory> decode_inventory(std::string_view bytes) {
   base::ByteReader reader(bytes);
   const std::uint32_t magic = reader.u32();
@@ -93,16 +99,18 @@ inline constexpr std::string_view table_suffix = ".sst";
 [[nodiscard]] inline std::string table_name(std::uint64_t number) { return padded(number) + std::string(table_suffix); }
 
 struct StoreFolder {
-  std::optional<std::string> current;                // what CURRENT holds
-  std::string identity;                              // what IDENTITY holds
-  std::map<std::uint64_t, std::uint64_t> manifests;  // bytes by number
+  std::optional<std::string> current;                // The contents of the file CURRENT, if it exists.
+  std::string identity;                              // The contents of the file IDENTITY.
+  std::map<std::uint64_t, std::uint64_t> manifests;  // The size of each manifest, keyed by its number.
   std::set<std::uint64_t> tables;
   std::optional<StoreInventory> inventory;
-  bool has_manifest_of_inventory = false;  // and it still starts with all that it held then
+  // Whether the manifest that INVENTORY names exists and still starts with the bytes that it had when INVENTORY was
+  // written.
+  bool has_manifest_of_inventory = false;
 
-  // No table was ever finished, so that the log has every entry from the first on.
+  // Returns whether no SST file was ever completed. The Raft log then still has every entry from the first one on.
   [[nodiscard]] bool never_held_data() const { return inventory ? inventory->tables.empty() : tables.empty(); }
-  // Whether the manifest is there with everything that it is known to have held.
+  // Returns whether this manifest exists and contains everything that it is known to have contained.
   [[nodiscard]] bool has_whole(std::uint64_t manifest) const {
     const auto found = manifests.find(manifest);
     if (found == manifests.end() || found->second == 0) return false;
@@ -111,7 +119,8 @@ struct StoreFolder {
   }
 };
 
-// What is wrong as far as names and sizes tell, with the name of the file; empty: nothing, or the folder is new.
+// Describes what is wrong with the store's files, judging by their names and sizes, and names the file at fault.
+// Returns an empty string if nothing is wrong or the directory is new.
 [[nodiscard]] inline std::string problem_of(const StoreFolder& folder) {
   if (!folder.current) {
     const bool is_new = folder.tables.empty() && folder.never_held_data();
@@ -131,16 +140,17 @@ struct StoreFolder {
 
 struct StoreRemedy {
   enum class Kind : std::uint8_t {
-    name_manifest,     // write CURRENT anew
-    rebuild_manifest,  // make a list of tables from the inventory and the tables themselves
-    begin_anew,        // there was nothing to lose
+    name_manifest,     // Rewrite CURRENT so that it names an intact manifest.
+    rebuild_manifest,  // Build a new manifest from INVENTORY and the SST files.
+    begin_anew,        // Start with an empty store, because the old one never held data.
   };
   Kind kind;
-  std::uint64_t manifest = 0;  // the one to name
+  std::uint64_t manifest = 0;  // For `name_manifest`, the number of the manifest that CURRENT should name.
   bool operator==(const StoreRemedy&) const = default;
 };
 
-// What may be tried, the latest state first. Whether one leads to a whole store, only the tables can tell.
+// Returns the repairs to try, starting with the one that restores the most recent state. Whether a repair yields an
+// intact store is known only after reading the SST files.
 [[nodiscard]] inline std::vector<StoreRemedy> remedies_for(const StoreFolder& folder) {
   std::vector<StoreRemedy> remedies;
   for (auto manifest = folder.manifests.rbegin(); manifest != folder.manifests.rend(); ++manifest) {
@@ -149,11 +159,12 @@ struct StoreRemedy {
   }
   if (folder.inventory && !folder.inventory->tables.empty() &&
       std::ranges::includes(folder.tables, folder.inventory->tables)) {
-    // A whole manifest knows the ids of its tables. An inventory that does not know them cannot overrule it.
+    // An intact manifest records the ids of its SST files, so an inventory that lacks ids must not override it.
     const bool knows_ids = folder.inventory->ids.size() == folder.inventory->tables.size();
     if (knows_ids || !folder.has_manifest_of_inventory) remedies.push_back({StoreRemedy::Kind::rebuild_manifest});
   }
-  // If the manifest is whole and the store still does not open, there were tables: it is not begun anew.
+  // Start with an empty store only if CURRENT or the manifest is at fault. If both are intact and the store still fails
+  // to open, it did have SST files.
   if (folder.never_held_data() && !problem_of(folder).empty()) remedies.push_back({StoreRemedy::Kind::begin_anew});
   return remedies;
 }

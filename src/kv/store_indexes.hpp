@@ -1,4 +1,4 @@
-// What a store keeps in memory about its records. Pure.
+// StoreIndexes holds the in-memory indexes that a store builds from its records. It does no I/O.
 #pragma once
 
 #include <memory>
@@ -18,16 +18,17 @@ struct StoreIndexes {
     void set(const StandbyState& changed, RecordId id);
 
     StandbyState state;
-    RecordId record;  // zero: there is none, and the digest is zero too
+    RecordId record;  // The id of the standby record. If there is no such record, this id and `digest` are zero.
     std::uint64_t digest = 0;
   };
 
-  StoreIndexes();  // of an empty store
+  StoreIndexes();  // Creates the indexes of an empty store.
   StoreIndexes(StoreIndexes&&) noexcept;
   StoreIndexes& operator=(StoreIndexes&&) noexcept;
   ~StoreIndexes();
 
-  // Enters a record of the backend; they come in ascending order. Returns what is wrong with it; null: nothing.
+  // Adds a record from the backend to the indexes. Records must be added in ascending order. Returns a description of
+  // the problem if the record is invalid, and null otherwise.
   [[nodiscard]] const char* restore(const CheckedRecord& checked, RecordId id, Revision compacted) const;
 
   std::unique_ptr<KeyIndex> keys;

@@ -10,11 +10,13 @@
 namespace whitewater::kv {
 namespace {
 
-// One command changes each lease that it names.
+// The limit on lease records at one revision. It leaves room for one more command, which can write a record for each
+// lease that it names.
 constexpr std::uint32_t lease_records_max = record_sub_meta - record_sub_lease - lease_list_max - 1;
 static_assert(auth_names_max < lease_list_max, "deleting a role may change every user");
 
-// A token stays valid while auth stays enabled and its user's password is the same.
+// Adjusts an auth record copied from a standby's source so that existing tokens stay valid. A token must stay valid as
+// long as auth stays enabled and its user's password is unchanged.
 void keep_tokens_valid(AuthRecord& record, const AuthTable& table) {
   auto* settings = std::get_if<AuthSettings>(&record);
   if (settings != nullptr && table.is_enabled()) settings->token_key = table.settings().token_key;
@@ -27,8 +29,8 @@ void keep_tokens_valid(AuthRecord& record, const AuthTable& table) {
 }  // namespace
 
 Execution TableCommands::execute(const Command& command) {
-  // Record ids have run out at this revision, after two billion changes without any write. The next revision, which
-  // changes no key, has new ones.
+  // After two billion changes without any write to a key, the record ids of the current revision run out. In that case,
+  // advance to a new revision, which changes no key, to get new ids.
   if (state_.lease_changes > lease_records_max) state_.advance_revision(state_.current + 1);
   if (const auto* change = std::get_if<ChangeAuth>(&command)) return execute_auth(*change);
   if (const auto* change = std::get_if<ChangeQuota>(&command)) return execute_quota(*change);
@@ -84,7 +86,8 @@ Execution TableCommands::execute_revoke(const RevokeLease& request) {
   return [this, id = request.id, is_expiry = request.mark != 0](WriteTxn& writer,
                                                                 WorkBudget& budget) -> std::optional<CommandResponse> {
     if (!writer.delete_some(*indexes_.leases->find(id), budget)) return std::nullopt;
-    state_.advance_revision(writer.revision());  // the journal names the revision of the deletes
+    // Advance the revision first, so that the journal entry gets the revision at which the lease's keys were deleted.
+    state_.advance_revision(writer.revision());
     remove_lease(id, is_expiry);
     note_in_journal(encode_record(Lease{.id = id, .ttl_seconds = 1}), true);
     return LeaseResponse{.header_revision = state_.current, .ttl_seconds = {}};

@@ -1,5 +1,6 @@
-// TableCommands: applies the commands for leases, users and quotas. Unlike keys, these tables have no history: each change
-// replaces a record. Owned by the Store, which has checked the caller's rights. Pure.
+// TableCommands applies the commands for leases, users and quotas. Unlike keys, these have no history, so each change
+// replaces the previous record. The Store owns this class and checks permissions before calling it. The class does no
+// I/O.
 #pragma once
 
 #include <functional>
@@ -18,13 +19,15 @@ namespace whitewater::kv {
 class RecordOverlay;
 class WriteTxn;
 
-// A command that may be long. The Store calls it with a new budget until it returns a response, and then commits the writer.
+// A command that may take long, and so runs in several slices. The Store calls it with a new budget until it returns a
+// response, and then commits the WriteTxn.
 using SlicedCommand = std::function<std::optional<CommandResponse>(WriteTxn&, WorkBudget&)>;
 using Execution = std::variant<CommandResponse, SlicedCommand>;
 
-// What a command did to a lease, for the lessor, which counts its time.
+// Describes what a command did to a lease. The lessor uses it to track when the lease expires.
 struct LeaseChange {
-  enum class Kind : std::uint8_t { renewed, marked, checkpointed, ended };  // a grant is a renewal too
+  // The grant of a lease is also reported as `renewed`.
+  enum class Kind : std::uint8_t { renewed, marked, checkpointed, ended };
   LeaseId id = 0;
   Kind kind = Kind::renewed;
   bool is_grant = false;
@@ -33,15 +36,17 @@ struct LeaseChange {
 
 class TableCommands {
  public:
-  // All are the Store's, and outlive it.
+  // All arguments belong to the Store and must outlive this object.
   TableCommands(StoreIndexes& indexes, RecordOverlay& overlay, StoreMeta& state)
       : indexes_(indexes), overlay_(overlay), state_(state), journal_(state.applied) {}
 
   [[nodiscard]] Execution execute(const Command& command);
-  // A standby copies its source's records with these; see MirrorTables.
+  // A standby calls these two functions to set or remove a lease, auth or quota record copied from its source (see
+  // MirrorTables).
   void set_mirrored(const std::string& record);
   void remove_mirrored(const std::string& record);
-  // See AuthTable::Replace.
+  // Erases the record `old` unless its id is zero, and adds `bytes` as a new record unless it is empty. Returns the new
+  // record's id, or zero if none was added. See AuthTable::Replace.
   RecordId replace_record(RecordId old, std::string bytes);
 
   [[nodiscard]] const TableJournal& journal() const { return journal_; }

@@ -1,6 +1,7 @@
-// TableJournal: the newest changes of leases, users, roles and quotas, for a continuous backup. The store keeps the history of
-// keys, but of these only the present state. Renewals and the key that signs tokens are left out. In memory and bounded;
-// owned by the Store and used on its thread. Pure.
+// TableJournal keeps the most recent changes of leases, users, roles and quotas for a continuous backup. It is needed
+// because the store keeps only their current state, and a history only for keys. Lease renewals and the key that signs
+// tokens are left out. The journal is in memory, has a bounded size, and does no I/O. The Store owns it and uses it on
+// its own thread.
 #pragma once
 
 #include <deque>
@@ -15,20 +16,20 @@ namespace whitewater::kv {
 inline constexpr std::size_t journal_bytes_max = 4UL << 20;
 
 struct TableChange {
-  Index index;            // of its entry in the log
-  Revision revision = 0;  // of the store after that entry
+  Index index;            // The index of the log entry that made the change.
+  Revision revision = 0;  // The store's revision after that log entry was applied.
   bool is_removal = false;
-  std::string_view record;  // of a removal only the id, the name or the prefix counts
+  std::string_view record;  // The encoded record. For a removal, only its id, name or prefix is meaningful.
 };
 
 class TableJournal {
  public:
   explicit TableJournal(Index applied) : start_(applied) {}
 
-  // It holds every change of the entries after this one.
+  // Returns the log index after which the journal has every change.
   [[nodiscard]] Index start() const { return start_; }
   void add(const TableChange& change);
-  // In order, until `visit` returns false.
+  // Visits the changes made by the log entries after `index`, in order, until `visit` returns false.
   void for_each_after(Index index, const std::function<bool(const TableChange&)>& visit) const;
 
  private:

@@ -10,10 +10,11 @@
 namespace whitewater::kv {
 namespace {
 
-// A compare or an operation begins with a descent of the index.
+// The fixed WorkBudget cost of a compare or an operation, each of which starts with a search of the index tree.
 constexpr std::size_t operation_units = 8;
 
-// A revision inside a transaction is held to the letter: unlike in a plain range, a negative one is not "current".
+// Checks the revision of a range inside a transaction. Unlike in a plain range request, a negative revision is taken
+// literally and does not mean "current".
 std::optional<ErrorCode> check_range(const RangeRequest& range, const ReadView& view) {
   if (range.revision == 0) return std::nullopt;
   if (range.revision > view.current()) return ErrorCode::future_revision;
@@ -27,7 +28,7 @@ bool wants_pairs(const RequestOp& operation) {
   return true;
 }
 
-// The oldest revision that either branch may read.
+// Returns the oldest revision that either branch of the transaction may read.
 Revision oldest_revision(const TxnRequest& request, const ReadView& view) {
   Revision oldest = view.current();
   for (const auto* branch : {&request.success, &request.failure}) {
@@ -75,7 +76,7 @@ bool Txn::decide_some(const WriteTxn* writer, WorkBudget& budget) {
     }
     budget.spend(operation_units);
   }
-  // Every other refusal comes first: etcd meets this one only while it writes.
+  // This error is reported only if there is no other, because etcd detects it only later, while it writes.
   if (!refusal_ && keeps_deleted_key_) refusal_ = ErrorCode::key_not_found;
   if (refusal_) steps_.clear();
   if (!refusal_ && !is_single_operation_) ++counters_.txns;
@@ -96,7 +97,7 @@ void Txn::compare_some(Branch& branch, WorkBudget& budget) {
   }
   branch.response->succeeded = branch.compares_held == compares.size();
   branch.operations = branch.response->succeeded ? &branch.request->success : &branch.request->failure;
-  // Steps and branches point into the responses, which therefore must not move.
+  // Reserve now so that the responses never move, because `steps_` and `branches_` point into them.
   branch.response->responses.reserve(branch.operations->size());
 }
 
@@ -124,7 +125,7 @@ void Txn::add_operation(Branch& branch, const WriteTxn* writer, WorkBudget& budg
   steps_.push_back({&operation, &response, before_.point()});
 }
 
-// Whether the last of the steps so far that writes this key deletes it.
+// Returns whether the most recent step that writes `key` is a deletion.
 bool Txn::has_deleted(std::string_view key, WorkBudget& budget) const {
   budget.spend(steps_.size());
   for (const Step& step : std::views::reverse(steps_)) {
@@ -143,7 +144,8 @@ bool Txn::apply_some(WriteTxn& writer, WorkBudget& budget) {
     if (budget.is_spent() || !write_some(steps_[next_write_], writer, budget)) return false;
   }
   response_.header_revision = writer.revision();
-  // The index counts faster at the end of a revision than within one.
+  // Steps that come after the last write read at the end of the revision. That is equivalent, and the index counts keys
+  // faster there than in the middle of a revision.
   for (Step& step : steps_) {
     if (step.point.next == writer.point().next) step.point = writer.revision();
   }

@@ -1,11 +1,15 @@
-// Txn: a transaction with etcd's order of evaluation, in three phases that each proceed in slices.
-//   1. Decide: every compare on the chosen path, and every check that can refuse it, against the state before.
-//      The quotas come last.
-//   2. Write: the puts and deletes in order. Nothing can fail any more.
-//   3. Read: the ranges and previous pairs of the answer, each from the history as it was when its operation ran.
-// Applying an entry is phases 1 and 2. Only the member that answers the client reads, while later entries are applied.
-// So the size of an answer never changes what apply decides, and costs other members and a replay nothing.
-// Made by the Store and used on its thread. The Store is_held() while something is left to read.
+// Txn executes a transaction in etcd's order of evaluation. It has three phases, and each can span several calls:
+// 1. Decide: Evaluate the compares on the chosen path and every check that can refuse the transaction, against the
+//    state before it. Quotas are checked last.
+// 2. Write: Apply the puts and deletes in order. Nothing can fail at this point.
+// 3. Read: Read the ranges and previous pairs for the response, each as of the point at which its operation ran.
+//
+// Applying a log entry consists of phases 1 and 2. Only the member that responds to the client runs phase 3, while
+// later entries are applied. So the size of a response never affects the outcome of applying, and costs nothing on
+// other members or during a replay.
+//
+// The Store creates a Txn, which is used on the store's thread. Store::is_held() is true while something is left to
+// read.
 #pragma once
 
 #include <boost/container/small_vector.hpp>
@@ -19,41 +23,46 @@ namespace whitewater::kv {
 
 class Txn {
  public:
-  // `command` is a transaction, a put or a deletion. `before` is the store as it is now.
+  // `command` must be a transaction, a put or a deletion. `before` must be a view of the store's current state.
   Txn(Command command, const ReadView& before, std::shared_ptr<HeldRevisions> held, StoreCounters& counters);
   Txn(const Txn&) = delete;
   Txn& operator=(const Txn&) = delete;
   ~Txn() = default;
 
-  // Phases 1 and 2. True when they are over; after a refusal nothing was written.
+  // Continues evaluating the compares and checks, and then applying the writes. Returns true when both are finished. If
+  // the transaction is refused, nothing is written.
   [[nodiscard]] bool apply_some(WriteTxn& writer, WorkBudget& budget);
-  // Phase 3, and before it phase 1 of a transaction that only reads. `limits.total_bytes` bounds all pairs together.
+  // Reads the next part of the response's pairs. For a read-only transaction it evaluates the compares first.
+  // `limits.total_bytes` limits the combined size of all pairs in the response.
   void read_some(PieceLimits limits);
-  // Frees the pairs that were read, to read them again later. In the same turn as the last read_some().
+  // Frees the pairs read so far, so that they can be read again later. Call it in the same iteration of the event loop
+  // as the last read_some().
   void rewind();
 
   [[nodiscard]] bool is_refused() const { return refusal_.has_value(); }
   [[nodiscard]] bool is_done() const { return refusal_ || (branches_.empty() && next_read_ == steps_.size()); }
   [[nodiscard]] std::size_t held_bytes() const { return read_bytes_ + (read_ ? read_->held_bytes() : 0); }
-  // Once done: the response of the command's kind. Nested responses carry a revision of their own, nested transactions
-  // none, as in etcd. Errors: key_not_found, lease_not_found, compacted, future_revision, response_too_large. Or OverQuota.
+  // Returns the response that matches the command's type, once is_done() is true. As in etcd, the responses of nested
+  // operations have their own revision, and those of nested transactions have none. If the command was refused, the
+  // result is an OverQuota or one of `key_not_found`, `lease_not_found`, `compacted`, `future_revision` and
+  // `response_too_large`.
   [[nodiscard]] CommandResponse take_response();
-  // Reads without a break, for callers that have no reactor.
+  // Reads all remaining pairs without yielding, and returns the response. It is for callers that have no event loop.
   [[nodiscard]] CommandResponse read_all(PieceLimits limits);
 
  private:
-  // A transaction on the chosen path that is being decided.
+  // A top-level or nested transaction whose compares and operations are still being checked.
   struct Branch {
     const TxnRequest* request = nullptr;
     TxnResponse* response = nullptr;
     std::size_t compares_held = 0;
-    const std::vector<RequestOp>* operations = nullptr;  // once the compares have chosen
+    const std::vector<RequestOp>* operations = nullptr;  // The chosen branch, or null until the compares are evaluated.
   };
-  // A range, put or deletion on the chosen path.
+  // One range, put or deletion from the branches that the compares have chosen.
   struct Step {
     const RequestOp* request = nullptr;
     ResponseOp* response = nullptr;
-    ReadPoint point = 0;  // right before it
+    ReadPoint point = 0;  // The point in the store's history just before this operation.
   };
 
   [[nodiscard]] bool decide_some(const WriteTxn* writer, WorkBudget& budget);
@@ -68,7 +77,7 @@ class Txn {
   void hold_revisions();
 
   TxnRequest request_;
-  bool is_single_operation_;  // a put or a deletion, which is answered as one
+  bool is_single_operation_;  // True if the command is a plain put or deletion, which gets a plain response.
   ReadView before_;
   std::shared_ptr<HeldRevisions> held_;
   std::optional<HeldRevisions::Hold> hold_;
@@ -76,20 +85,21 @@ class Txn {
   TxnResponse response_;
   std::optional<ErrorCode> refusal_;
 
-  boost::container::small_vector<Branch, 1> branches_;  // outermost first
+  boost::container::small_vector<Branch, 1> branches_;  // The transactions being checked, outermost first.
   std::optional<ReadView::CompareProgress> comparing_;
   boost::container::small_vector<Step, 2> steps_;
-  bool keeps_deleted_key_ = false;  // a put ignores the value or lease of a key that an earlier step deletes
+  // True if a put sets ignore_value or ignore_lease for a key that an earlier operation of the transaction deletes.
+  bool keeps_deleted_key_ = false;
 
-  std::unique_ptr<QuotaCheck> quota_check_;  // stays when it has ended
+  std::unique_ptr<QuotaCheck> quota_check_;  // Kept after the check has finished, because it holds the result.
 
   std::size_t next_write_ = 0;
   std::optional<std::string> delete_cursor_;
 
   std::size_t next_read_ = 0;
-  RangeRequest previous_;  // reads the previous pairs of a put or a deletion
+  RangeRequest previous_;  // The range request that reads the previous pairs (prev_kv) of a put or a deletion.
   std::optional<RangeRead> read_;
-  std::size_t read_bytes_ = 0;  // of the steps before
+  std::size_t read_bytes_ = 0;  // The in-memory size of the pairs read for the steps before `next_read_`.
 };
 
 }  // namespace whitewater::kv

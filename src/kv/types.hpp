@@ -1,6 +1,6 @@
-// Requests and responses of the key-value store: etcd's v3 KV messages as plain structs (field meanings, defaults and
-// limits as etcd's; all revisions are int64 like there). The API layer fills them from JSON (later protobuf) and prints
-// the answers.
+// This file defines the requests and responses of the key-value store, which are etcd's v3 KV messages as plain
+// structs. The meanings, defaults and limits of the fields are the same as in etcd, and all revisions are int64. The
+// API layer decodes the requests from JSON or protobuf, and encodes the responses.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace whitewater::kv {
 
-using Revision = std::int64_t;  // an empty store is at 1; 0 in a request means "current"
+using Revision = std::int64_t;  // An empty store is at revision 1. In a request, 0 means the current revision.
 
 struct KeyValue {
   std::string key;
@@ -26,10 +26,10 @@ struct KeyValue {
   bool operator==(const KeyValue&) const = default;
 };
 
-// As it is in memory.
+// Returns the size of the pair in memory.
 [[nodiscard]] inline std::size_t size_bytes(const KeyValue& kv) { return sizeof kv + kv.key.size() + kv.value.size(); }
 
-// A pair without the bytes of its value. It points to its key.
+// A key-value pair with the size of its value instead of the value itself. It does not own the bytes of `key`.
 struct PairHead {
   std::string_view key;
   Revision create_revision = 0;
@@ -45,7 +45,7 @@ struct PairHead {
 
 // One change of one key, as a watcher sees it.
 struct Change {
-  bool is_delete = false;  // then `kv` has a key and a mod revision alone
+  bool is_delete = false;  // If true, only the key and mod_revision of `kv` are set.
   KeyValue kv;
   bool operator==(const Change&) const = default;
 };
@@ -55,10 +55,11 @@ enum class SortTarget : std::int32_t { key = 0, version = 1, create = 2, mod = 3
 
 struct RangeRequest {
   std::string key;
-  std::string range_end;  // empty: one key; "\0": everything from key on
+  std::string range_end;  // If empty, the range is the single key. If "\0", it is every key from `key` on.
   std::int64_t limit = 0;
   Revision revision = 0;
-  SortOrder sort_order = SortOrder::none;  // may hold an undeclared number from the wire; check_request refuses it
+  // A client can send a number that is not a valid SortOrder. check_request refuses such a request.
+  SortOrder sort_order = SortOrder::none;
   SortTarget sort_target = SortTarget::key;
   bool serializable = false;
   bool keys_only = false;
@@ -107,8 +108,11 @@ struct Compare {
   CompareTarget target = CompareTarget::version;
   std::string key;
   std::string range_end;
-  std::int64_t number = 0;  // version, create_revision, mod_revision or lease, as `target` says; 0 when not given
-  std::string value;        // for target value
+  // The version, create revision, mod revision or lease to compare with, depending on `target`. It is 0 if the client
+  // gave none.
+  std::int64_t number = 0;
+  // The value to compare with, if `target` is CompareTarget::value.
+  std::string value;
 };
 
 struct RequestOp;
@@ -117,7 +121,8 @@ struct TxnRequest {
   std::vector<RequestOp> success;
   std::vector<RequestOp> failure;
 };
-// An op without a member ("std::monostate") came empty from the wire; check_request refuses it.
+// One operation of a transaction. It holds std::monostate if the client sent an empty operation, which check_request
+// refuses.
 struct RequestOp {
   std::variant<std::monostate, RangeRequest, PutRequest, DeleteRangeRequest, TxnRequest> op;
 };
@@ -140,8 +145,8 @@ struct CompactionResponse {
   Revision header_revision = 0;
 };
 
-// What the members of a cluster use together (docs/decisions/0012). It is raised by a command, never lowered, and only
-// when every member knows the new one.
+// The feature level, which determines the features that all members of a cluster use (docs/decisions/0012). A command
+// raises it, but only when every member supports the new level. It is never lowered.
 using Level = std::uint16_t;
 inline constexpr Level level_leases = row_of(base::Feature::leases).level;
 inline constexpr Level level_users = row_of(base::Feature::users).level;
@@ -150,20 +155,26 @@ inline constexpr Level level_quotas = row_of(base::Feature::quotas).level;
 inline constexpr Level level_standby = row_of(base::Feature::standby).level;
 inline constexpr Level level_max = base::features.back().level;
 
-// Of a key that is written. The index keeps each key in memory, and its size in 21 bits.
+// The size limit of a key that is written. The index keeps every key in memory, and stores its size in 21 bits.
 inline constexpr std::size_t key_bytes_max = (2UL << 20) - 1;
 
 using LeaseId = std::int64_t;
-// Times are in seconds, as in etcd. The store has no clock: the lessor of each member counts (replica/lessor.hpp).
+// A lease as the store keeps it. Times are in seconds, as in etcd. The store has no clock, so each member's lessor
+// tracks the expiry (replica/lessor.hpp).
 struct Lease {
   LeaseId id = 0;
   std::int64_t ttl_seconds = 0;
-  std::int64_t remaining_seconds = 0;  // of it, at the last checkpoint; 0: all, there was none since the last renewal
-  std::uint64_t mark = 0;              // the log entry of the last MarkLeases; 0: none since the last renewal
+  // The remaining TTL at the last checkpoint. It is 0 if there was no checkpoint since the last renewal, which means
+  // that the full TTL remains.
+  std::int64_t remaining_seconds = 0;
+  // The log index of the MarkLeases command that marked this lease, or 0 if it has not been marked since the last
+  // renewal.
+  std::uint64_t mark = 0;
   bool operator==(const Lease&) const = default;
 };
 
-// The commands of format 2. RaiseLevel is the first of them in any log; below level_leases the others have no effect.
+// Raises the cluster's feature level. This command and the lease commands below belong to command format 2. RaiseLevel
+// precedes the others in any log, because they have no effect below level_leases.
 struct RaiseLevel {
   Level level = 0;
 };
@@ -171,46 +182,53 @@ struct GrantLease {
   LeaseId id = 0;
   std::int64_t ttl_seconds = 0;
 };
-// A leader that takes a lease for expired may not have seen a renewal that is in the log already. So it marks the lease
-// first. A renewal takes the mark away, and without it neither the expiry nor a checkpoint has an effect. A mark, unlike
-// a count of renewals, need not be written to the store at each renewal.
+// Marks leases in preparation for their expiry or a checkpoint. A leader that considers a lease expired may not have
+// seen a renewal that is already in the log, so it marks the lease first. A renewal clears the mark, and an expiry or
+// checkpoint has no effect without it. Unlike a renewal counter, a mark does not have to be written to the store at
+// every renewal.
 struct MarkLeases {
   std::vector<LeaseId> ids;
 };
 struct RevokeLease {
   LeaseId id = 0;
-  std::uint64_t mark = 0;  // 0: in any case, because a client asks for it
+  // For an expiry, the Lease::mark that the lease must still have. It is 0 if a client requested the revocation, which
+  // is then unconditional.
+  std::uint64_t mark = 0;
 };
 struct RenewLeases {
   std::vector<LeaseId> ids;
 };
 struct CheckpointLeases {
-  std::vector<Lease> leases;  // their ttl_seconds does not count
+  std::vector<Lease> leases;  // The `ttl_seconds` of these leases is ignored.
 };
 struct LeaseResponse {
   Revision header_revision = 0;
-  std::vector<std::int64_t> ttl_seconds;  // of each lease of RenewLeases; 0: there is none
+  std::vector<std::int64_t> ttl_seconds;  // For RenewLeases, the TTL of each lease, or 0 if the lease does not exist.
 };
 
 enum class Access : std::int32_t { read = 0, write = 1, read_write = 2 };
 struct Permission {
   Access access = Access::read;
   std::string key;
-  std::string range_end;  // as in a request
+  std::string range_end;  // This has the same meaning as RangeRequest::range_end.
   bool operator==(const Permission&) const = default;
 };
 
-inline constexpr std::size_t auth_name_bytes_max = 256;  // of a user or a role
+inline constexpr std::size_t auth_name_bytes_max = 256;  // The size limit of a user name or role name.
 
-// On whose behalf a command or a read runs. The member that took the request has checked the proof.
+// The identity on whose behalf a command or a read runs. The member that received the request has already authenticated
+// it.
 struct Actor {
-  std::string user{};                // empty: anonymous
-  std::uint64_t login_revision = 0;  // the auth revision when the password was checked; 0: proved by a certificate
-  bool is_member = false;            // holds the members' secret or certificate, and so has every right
+  // The user name, or empty for an anonymous client.
+  std::string user{};
+  // The auth revision at which the password was checked, or 0 if a certificate authenticated the user.
+  std::uint64_t login_revision = 0;
+  // True if the caller has the cluster members' secret or certificate, and therefore has every permission.
+  bool is_member = false;
   bool operator==(const Actor&) const = default;
 };
 
-// A change of users, roles or permissions. It needs level_users.
+// A command that changes users, roles or permissions. It requires the feature level level_users.
 struct ChangeAuth {
   enum class Kind : std::uint8_t {
     enable = 1,
@@ -224,40 +242,43 @@ struct ChangeAuth {
     delete_role,
     grant_permission,
     revoke_permission,
-    enable_with_root  // also makes the user root; no effect if auth has ever been enabled
+    // Creates the user root and enables auth. It has no effect if auth has ever been enabled.
+    enable_with_root
   };
   Kind kind = Kind::enable;
   std::string user{};
   std::string role{};
-  std::string password_hash{};  // empty: a user who has a certificate instead
-  std::string token_key{};      // when auth is enabled: signs simple tokens
+  std::string password_hash{};  // Empty for a user who authenticates with a certificate instead.
+  std::string token_key{};      // For a command that enables auth, the key that signs simple tokens.
   Permission permission{};
 };
 
-// Whether members refuse each other's plain text (docs/decisions/0014). It needs no level: the log of a cluster that was
-// opened again must be readable by earlier versions, which skip this command.
+// A command that sets whether members refuse plain-text connections from each other (docs/decisions/0014). It requires
+// no feature level, because earlier versions must still be able to read the log after a cluster allows plain text
+// again. Those versions skip this command.
 struct ClosePeers {
   bool is_closed = true;
 };
 
-// A limit on the keys that begin with a prefix. Their history does not count (docs/decisions/0024).
+// A limit on the number and size of the keys with a given prefix. Old versions of the keys do not count
+// (docs/decisions/0024).
 struct Quota {
   static constexpr std::uint64_t no_limit = UINT64_MAX;
   static constexpr std::size_t prefix_bytes_max = 1024;
   static constexpr std::size_t count_max = 256;
 
-  std::string prefix;  // not empty
+  std::string prefix;  // The prefix must not be empty.
   std::uint64_t keys_max = no_limit;
-  std::uint64_t bytes_max = no_limit;  // of the keys and their values
+  std::uint64_t bytes_max = no_limit;  // The limit on the total size of the keys and their values.
   bool is_warn_only = false;
   bool operator==(const Quota&) const = default;
 };
-// It needs level_quotas.
+// A command that sets or removes a quota. It requires the feature level level_quotas.
 struct ChangeQuota {
   Quota quota;
-  bool is_removal = false;  // then only the prefix counts
+  bool is_removal = false;  // If true, the quota is removed, and only `quota.prefix` is used.
 };
-// The answer to a write that a quota has refused. It has had no effect.
+// The response to a write that a quota has refused. The write has had no effect.
 struct OverQuota {
   enum class Measure : std::uint8_t { keys, bytes };
   std::string prefix;
@@ -266,22 +287,24 @@ struct OverQuota {
   bool operator==(const OverQuota&) const = default;
 };
 
-// A step of a standby, or a fence at its source. It needs level_standby.
+// A command of a standby cluster, or a command that fences the standby's source. It requires the feature level
+// level_standby.
 struct StandbyCommand {
-  std::string step;  // standby_steps.hpp decodes it
+  std::string step;  // The encoded StandbyStep (see standby_steps.hpp).
 };
 
-// The answer to ChangeAuth, ClosePeers, ChangeQuota and StandbyCommand.
+// The response to a successful ChangeAuth, ClosePeers, ChangeQuota or StandbyCommand.
 struct Done {
   Revision header_revision = 0;
 };
 
-// Everything that goes through the log.
+// Any command that is replicated through the Raft log.
 using Command =
     std::variant<PutRequest, DeleteRangeRequest, TxnRequest, CompactionRequest, RaiseLevel, GrantLease, MarkLeases,
                  RevokeLease, RenewLeases, CheckpointLeases, ChangeAuth, ClosePeers, ChangeQuota, StandbyCommand>;
 
-// Refusals, each with etcd's gRPC code and exact message (api/errors.hpp holds the table: the strings are API).
+// The errors with which the store refuses a request. api/errors.hpp maps each to etcd's gRPC code and exact message,
+// which is part of the API. The quoted comments below are those messages.
 enum class ErrorCode : std::uint8_t {
   key_not_provided = 1,  // "key is not provided"
   key_not_found,         // "key not found"
@@ -293,11 +316,11 @@ enum class ErrorCode : std::uint8_t {
   compacted,             // "mvcc: required revision has been compacted"
   future_revision,       // "mvcc: required revision is a future revision"
   lease_not_found,       // "requested lease not found"
-  malformed_command,     // a command in the log that this version cannot decode
-  response_too_large,    // a read that would have to hold more than PieceLimits::total_bytes
+  malformed_command,     // This version cannot decode a command in the log.
+  response_too_large,    // A read would have to hold more than PieceLimits::total_bytes in memory.
   lease_exists,          // "lease already exists"
-  key_too_large,         // more than key_bytes_max
-  // Of users and rights.
+  key_too_large,         // The key is longer than key_bytes_max.
+  // The following errors concern users, roles and permissions.
   user_name_empty,
   role_name_empty,
   invalid_auth_token,
@@ -312,14 +335,14 @@ enum class ErrorCode : std::uint8_t {
   role_not_granted,
   permission_not_granted,
   auth_too_large,
-  // Of quotas.
+  // The following errors concern quotas.
   quota_not_found,
   too_many_quotas,
-  // Of a standby and its source.
-  standby,           // only the source changes keys, leases and users
-  fenced,            // a standby has raised its fence
-  out_of_step,       // a step of a standby does not fit the store's state
-  contradicts_keys,  // a revision of the source does not follow from the keys
+  // The following errors concern a standby and its source.
+  standby,           // This cluster is a standby, so only its source may change keys, leases and users.
+  fenced,            // A standby has fenced this cluster.
+  out_of_step,       // A standby command is not valid in the store's current state.
+  contradicts_keys,  // A revision from the source is inconsistent with the standby's current keys.
 };
 
 using CommandResponse = std::variant<ErrorCode, PutResponse, DeleteRangeResponse, TxnResponse, CompactionResponse,

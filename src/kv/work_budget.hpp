@@ -1,5 +1,6 @@
-// WorkBudget: how much the store may do before the reactor gets a turn. It counts work and not time, so that a seed of
-// the simulator always gives the same slices. A unit is about one key of the index. Pure; lives for one slice.
+// WorkBudget limits how much work the store does in one slice, before it yields to the event loop. It counts work and
+// not time, so that the same simulator seed always gives the same slices. One unit is about the cost of visiting one
+// key in the index. A budget lives for one slice and does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -7,7 +8,7 @@
 
 namespace whitewater::kv {
 
-// Keys whose memory is fetched at once.
+// The maximum number of keys whose index entries are prefetched into the CPU cache in one batch.
 inline constexpr std::size_t prefetched_max = 32;
 
 class WorkBudget {
@@ -17,12 +18,13 @@ class WorkBudget {
   static constexpr std::size_t write_units = 32;
   static constexpr std::size_t read_units = 64;
   static constexpr std::size_t bytes_per_unit = 64;
-  // A few milliseconds.
+  // The default budget, which corresponds to a few milliseconds of work.
   static constexpr std::size_t slice_units = 2048 * write_units;
 
   explicit WorkBudget(std::size_t units = slice_units) : units_left_(units) {}
 
-  // Work is counted after it is done, so even the smallest budget makes progress.
+  // Returns whether the budget is used up. Work is charged after it is done, so even the smallest budget allows
+  // progress.
   [[nodiscard]] bool is_spent() const { return units_left_ == 0; }
   void spend(std::size_t units) { units_left_ -= std::min(units, units_left_); }
   void on_record_read(std::size_t size_bytes) { spend(read_units + size_bytes / bytes_per_unit); }

@@ -15,7 +15,7 @@ void add_read(ReadExtent& extent, std::string_view range_end, std::int64_t limit
   }
 }
 
-// `Write` is a Command, or the variant of a RequestOp.
+// Adds the reads that `write` performs to `extent`. `Write` is either Command or the variant type of RequestOp::op.
 template <class Write>
 void add_extent(const Write& write, ReadExtent& extent) {
   const auto* put = std::get_if<PutRequest>(&write);

@@ -1,5 +1,6 @@
-// What a write reads: the pairs of its answer, and the values that `ignore_value` copies. Apply must not refuse an
-// entry for their size, because members differ in memory and version. So the member that proposes it looks first. Pure.
+// These functions determine what a write command reads: the pairs in its response, and the values that `ignore_value`
+// copies. Applying an entry must not fail because of the size of those reads, since members differ in memory and
+// version. So the member that proposes the command checks the size beforehand. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -8,15 +9,17 @@
 
 namespace whitewater::kv {
 
-// Of all branches together.
+// Summarizes how much a write command may read, summed over all branches of a transaction.
 struct ReadExtent {
   std::uint64_t reads = 0;
-  std::uint64_t pairs_max = 0;  // of the reads that have one key or a small limit
-  bool is_open_ended = false;   // there are others
+  // The maximum number of pairs from the reads that have a single key or a small limit.
+  std::uint64_t pairs_max = 0;
+  // True if some range read has no limit or a large one, so that `pairs_max` is not an upper bound.
+  bool is_open_ended = false;
 };
 [[nodiscard]] ReadExtent extent_of_reads(const Command& write);
 
-// A transaction that only reads, and reads what `write` would if it were applied now.
+// Returns a read-only transaction that reads the same pairs that `write` would read if it were applied now.
 [[nodiscard]] TxnRequest reads_of(const Command& write);
 
 }  // namespace whitewater::kv

@@ -1,6 +1,7 @@
-// WriteTxn: the changes of one log entry while it is applied. It gives every change the next revision and its running
-// number. Reads do not see them until the Store moves on to revision(). Nothing is ever taken back: the caller makes
-// every check before the first change. Does not evaluate compares or order operations; txn.hpp does.
+// WriteTxn makes the changes of one log entry while that entry is applied. It gives each change the next revision and a
+// sequence number within that revision. Reads do not see the changes until the Store advances to revision(). There is
+// no rollback, so the caller must make every check before the first change. Evaluating compares and ordering operations
+// is done in txn.hpp.
 #pragma once
 
 #include <memory>
@@ -21,39 +22,44 @@ class WriteTxn {
            Revision current);
 
   [[nodiscard]] bool is_lease_known(LeaseId lease) const { return lease == 0 || leases_.find(lease) != nullptr; }
-  // The request ignores the value or the lease of a key that does not exist.
+  // Returns whether the request sets ignore_value or ignore_lease for a key that does not exist.
   [[nodiscard]] bool lacks_key_for(const PutRequest& request) const;
   [[nodiscard]] bool has_quotas() const { return !quotas_.empty(); }
   [[nodiscard]] bool is_under_quota(std::string_view key) const {
     return has_quotas() && quotas_.innermost(key) != nullptr;
   }
-  // Before the first change.
+  // Creates the quota check for this entry's writes. Call it before the first change.
   [[nodiscard]] std::unique_ptr<QuotaCheck> begin_quota_check() const {
     return std::make_unique<QuotaCheck>(quotas_, index_);
   }
-  // The request has passed the checks above. `given_value` stands for its value.
+  // Applies a put. The caller must have checked is_lease_known(), lacks_key_for() and the quotas. `given_value` is used
+  // instead of `request.value`.
   void put(const PutRequest& request, std::string_view given_value, WorkBudget& budget);
-  // Deletes the keys of the range from `cursor` on. False when the budget was not enough.
+  // Deletes the keys of the range from `cursor` on, and advances `cursor`. Returns false if the budget ran out first.
   [[nodiscard]] bool delete_some(std::string& cursor, const KeyRange& range, WorkBudget& budget);
-  // The same for the keys of a lease.
+  // Deletes the keys that are attached to the lease. Returns false if the budget ran out first.
   [[nodiscard]] bool delete_some(const LeaseTable::Entry& lease, WorkBudget& budget);
 
-  // For a standby. Whether this is what the same write would make of the key here.
+  // Returns whether a change from a standby's source is consistent with this store. A deleted key must exist, and a put
+  // must yield the same create revision and version here.
   [[nodiscard]] bool follows_from_keys(const Change& change) const;
-  // A change that has passed that check, and whose lease is known.
+  // Applies a change from a standby's source. The change must have passed follows_from_keys(), and its lease must
+  // exist.
   void mirror(const Change& change, WorkBudget& budget);
-  // A record as it is, which is newer than every other. It does not count for point().
+  // Adds a record unchanged under the given id, which must be newer than every existing record. It does not advance
+  // point().
   void restore(RecordId id, const RecordView& record);
 
-  // Behind the changes so far.
+  // Returns the point in the history just after the changes made so far.
   [[nodiscard]] ReadPoint point() const { return ReadPoint(next_); }
-  // The store's revision if it ended now.
+  // Returns the revision that the store would have if the transaction ended now.
   [[nodiscard]] Revision revision() const { return point().revision(); }
 
  private:
   [[nodiscard]] RecordId next_id();
   void remove(const IndexEntry& entry, WorkBudget& budget);
-  // Before the key changes to take `after`.
+  // Updates the usage of the quotas that cover `key`. Call it before the key changes, with the key's new usage in
+  // `after`.
   void count_for_quotas(std::string_view key, KeyUsage after);
 
   KeyIndex& index_;

@@ -46,10 +46,12 @@ using base::FatalError;
 
 namespace {
 
-// Keys of one MultiGet: enough to share block look-ups, few enough to stay on the stack.
+// The number of keys in one MultiGet call. It is large enough to share block look-ups, and small enough for the buffers
+// to fit on the stack.
 constexpr std::size_t multi_get_keys = 64;
 constexpr std::size_t records_per_report = 1024;
-// A bulk write that found no room has to begin anew, which is too dear to try at every turn.
+// The backoff after a bulk write has failed for lack of disk space. The write has to start over, which is too expensive
+// to retry in every iteration of the event loop.
 constexpr auto bulk_retry_pause = std::chrono::seconds(2);
 
 using Job = std::shared_future<rocksdb::Status>;
@@ -115,7 +117,7 @@ void read_records(rocksdb::DB& db, Failures& failures, std::span<const RecordId>
   }
 }
 
-// Without a snapshot it shows the present state.
+// Opens an iterator at `snapshot`, or at the current state if `snapshot` is null.
 SharedIterator open_iterator(rocksdb::DB& db, const SharedSnapshot& snapshot, rocksdb::ReadOptions options) {
   if (snapshot) options.snapshot = snapshot->snapshot();
   return SharedIterator(db.NewIterator(options));
@@ -144,7 +146,7 @@ void visit_after(const rocksdb::DB& db, Failures& failures, const SharedIterator
 
 class RocksdbView final : public BackendView {
  public:
-  // `open_views` counts this one while it lives.
+  // The view increments `open_views`, and decrements it again when it is destroyed.
   RocksdbView(rocksdb::DB& db, Failures& failures, std::function<SharedIterator()> records, StoreMeta meta,
               std::size_t& open_views)
       : db_(db), failures_(failures), records_(std::move(records)), meta_(std::move(meta)), open_views_(open_views) {
@@ -181,26 +183,32 @@ struct RocksdbBackend::State {
   std::shared_ptr<Failures> failures = std::make_shared<Failures>();
   std::shared_ptr<BackgroundListener> listener = std::make_shared<BackgroundListener>(tracker, inventory, failures);
   OldMetaFilter old_metas{*tracker};
-  std::shared_ptr<rocksdb::DB> db;  // with the remains
-  rocksdb::WriteBatch batch;        // kept for its memory
+  std::shared_ptr<rocksdb::DB> db;  // Shared with the Remains objects that open_remains() returns.
+  rocksdb::WriteBatch batch;        // Reused for every write, to avoid allocations.
   std::function<void(base::Duration)> on_write;
   std::function<void(Revision, Revision)> on_reading;
   std::shared_ptr<CachedRecords> records;
   bool has_records_without_meta = false;
   std::size_t open_views = 0;
-  std::string damaged_folder;  // what a repair has set aside; empty: nothing
-  // During a bulk write: the state that meta() speaks of. RocksDB shows the new table before this thread hears of it.
+  // The directory to which a repair has moved the damaged store, or empty if there is none.
+  std::string damaged_folder;
+  // During a bulk write, a snapshot of the state that meta() describes. It is needed because RocksDB makes the ingested
+  // SST file visible before the store's thread learns that the write has finished.
   SharedSnapshot before_bulk;
   std::chrono::steady_clock::time_point next_bulk;
   std::atomic<bool> is_closing = false;
   Job defragmentation;
   Job rewrite;
   std::optional<BackgroundRate> background_rate;
-  std::optional<RecordId> rewrite_from;  // the first record of the tables that wait for it
-  base::Duration write_time{};           // of the last group
+  // The first record id of the SST files from bulk writes that still wait to be rewritten by a compaction.
+  std::optional<RecordId> rewrite_from;
+  // The duration of the last write_group() call.
+  base::Duration write_time{};
   std::optional<ImageOnDisk> image;
   std::optional<WriteThread> write_thread;
-  bool is_writing = false;  // `batch` and `write_time` belong to that thread, and the planner gets no input
+  // True while `write_thread` writes a group. During that time `batch` and `write_time` belong to that thread, and
+  // `planner` must not be updated.
+  bool is_writing = false;
 
   [[nodiscard]] rocksdb::Status open(const RocksdbOptions& options) {
     rocksdb::Options all = make_options(options);
@@ -221,7 +229,7 @@ struct RocksdbBackend::State {
     return property(rocksdb::DB::Properties::kCurSizeActiveMemTable);
   }
 
-  // The state that meta() speaks of.
+  // Returns a RocksDB snapshot of the state that meta() describes.
   [[nodiscard]] SharedSnapshot snapshot() const {
     WW_ASSERT(!is_writing);
     SharedSnapshot snapshot = before_bulk;
@@ -239,7 +247,8 @@ struct RocksdbBackend::State {
     }
   }
 
-  // A record is written once and never again, which is what SingleDelete asks for: both vanish when they meet.
+  // SingleDelete requires that a key is written only once, which is true of every record. RocksDB then drops both the
+  // put and the deletion when a compaction meets them.
   void add_erases(std::span<const RecordId> erases) {
     for (const RecordId id : erases) batch.SingleDelete(slice(encode_name(id)));
   }
@@ -258,14 +267,15 @@ struct RocksdbBackend::State {
   [[nodiscard]] GroupPlan prepare_write(const WriteGroup& group) {
     const GroupPlan plan = planner.plan(group);
     if (plan.lowers_revision) {
-      // OldMetaFilter must not take the new meta record for an old one.
+      // The revision goes down, so reset the tracker. Otherwise OldMetaFilter would drop the new meta record as
+      // outdated.
       WW_ASSERT(tracker->flushed().applied == planner.meta().applied);
       tracker->reset(db->GetLatestSequenceNumber(), group.meta);
     }
     return plan;
   }
 
-  // On either thread.
+  // Writes the group and its meta record as one batch. It runs on the store's thread or on `write_thread`.
   [[nodiscard]] bool write_group(const WriteGroup& group, const GroupPlan& plan, WriteMode mode) {
     batch.Clear();
     if (plan.old_meta) batch.Delete(slice(encode_name({*plan.old_meta, record_sub_meta})));
@@ -287,18 +297,19 @@ struct RocksdbBackend::State {
     if (need == FlushNeed::now || (need == FlushNeed::if_room_is_short && is_room_short(db->GetName()))) start_flush();
     maybe_rewrite();
     if (!damaged_folder.empty()) {
-      std::error_code ignored;  // the next start tries again
+      std::error_code ignored;  // If the removal fails, it is retried after the next start.
       fs::remove_all(std::exchange(damaged_folder, {}), ignored);
     }
   }
 
-  // Writes every table with such records anew.
+  // Starts a background compaction that rewrites every SST file with records between `first` and `last`.
   [[nodiscard]] Job start_compaction(RecordId first, RecordId last) {
     return start_job([this, first_name = encode_name(first), last_name = encode_name(last)] {
       if (listener->lacks_room()) return rocksdb::Status::NoSpace();
       rocksdb::CompactRangeOptions options;
       options.exclusive_manual_compaction = false;
-      options.allow_write_stall = true;  // otherwise it may wait for ever under a steady load
+      // Without this, CompactRange could wait forever under a steady write load.
+      options.allow_write_stall = true;
       options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
       options.canceled = &is_closing;
       const rocksdb::Slice begin = slice(first_name);
@@ -307,7 +318,8 @@ struct RocksdbBackend::State {
     });
   }
 
-  // A repair cannot use the table of a bulk write until RocksDB has written it anew.
+  // Starts a compaction of the SST files that bulk writes have ingested, unless one is running. A repair cannot use an
+  // ingested file until RocksDB has rewritten it.
   void maybe_rewrite() {
     if (!rewrite_from || state_of(rewrite, *failures, "cannot compact") == BackgroundWork::running) return;
     rewrite = start_compaction(*std::exchange(rewrite_from, std::nullopt), meta_id(planner.meta()));
@@ -330,11 +342,12 @@ struct RocksdbBackend::State {
     return write_batch(WriteMode::may_refuse);
   }
 
-  // Hands the write buffer to RocksDB's flush thread. False: try again later.
+  // Passes the active memtable to RocksDB's flush thread. Returns false if the caller must retry later.
   [[nodiscard]] bool switch_buffer() {
     rocksdb::FlushOptions options;
     options.wait = false;
-    options.allow_write_stall = true;  // otherwise the call waits until a flush would not stall any write
+    // Without this, Flush() would block until the flush could run without stalling any write.
+    options.allow_write_stall = true;
     const auto status = db->Flush(options);
     if (!status.ok() && !status.IsTryAgain() && !is_to_be_tried_again(status))
       failures->fail_write("cannot start a flush", status);
@@ -457,7 +470,7 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
   state.inventory->note(*state.db);
   state.inventory->open(*state.db);
   if (std::string identity; state.db->GetDbIdentity(identity).ok()) state.image.emplace(directory, std::move(identity));
-  // There is no write-ahead log: all that the store holds when it opens is in files, and so is durable.
+  // RocksDB's write-ahead log is off, so everything that the store holds when it opens is in SST files and is durable.
   state.tracker->reset(state.db->GetLatestSequenceNumber(), state.planner.meta());
 }
 
@@ -469,7 +482,8 @@ RocksdbBackend::~RocksdbBackend() {
   state_->is_closing = true;
   if (state_->defragmentation.valid()) state_->defragmentation.wait();
   if (state_->rewrite.valid()) state_->rewrite.wait();
-  // The log still holds whatever this flush fails to write. RocksDB calls no listener for a flush while it closes.
+  // A failure of this flush is harmless, because the Raft log still holds the data. The flush is explicit because
+  // RocksDB does not call listeners for a flush that it runs while closing.
   rocksdb::FlushOptions options;
   options.allow_write_stall = true;
   const bool may_flush = !state_->listener->lacks_room() && !state_->failures->are_writes_stopped();
@@ -480,20 +494,23 @@ RocksdbBackend::~RocksdbBackend() {
 
 StoreMeta RocksdbBackend::meta() const { return state_->planner.meta(); }
 
-// A database with records and without a meta record does not open.
+// This does not have to look at the disk, because a database that has records but no meta record fails to open.
 bool RocksdbBackend::is_empty() const { return !state_->planner.has_meta() && !state_->has_records_without_meta; }
 
-// Each read has an iterator of its own. One that is kept would keep write buffers and files from being released.
+// Each read of the view creates its own iterator, because a long-lived iterator would keep memtables and files from
+// being released.
 std::unique_ptr<BackendView> RocksdbBackend::open_view() const {
   return state_->view_through(
       [&db = *state_->db, snapshot = state_->snapshot()] { return open_iterator(db, snapshot, view_options()); });
 }
 
-// It takes no snapshot. When one is released, RocksDB rewrites all older tables that it would otherwise only move.
+// A brief view uses one iterator instead of a RocksDB snapshot. Releasing a snapshot makes RocksDB rewrite all older
+// SST files, which it would otherwise only move to the next level.
 std::unique_ptr<BackendView> RocksdbBackend::open_brief_view() const {
   WW_ASSERT(!state_->is_writing);
   rocksdb::ReadOptions options = view_options();
-  options.background_purge_on_iterator_cleanup = true;  // the store's thread closes the view, and must not delete files
+  // The store's thread destroys the iterator and must not block on deleting files, so a background thread deletes them.
+  options.background_purge_on_iterator_cleanup = true;
   return state_->view_through([records = open_iterator(*state_->db, state_->before_bulk, options)] { return records; });
 }
 
@@ -573,7 +590,8 @@ bool RocksdbBackend::write_without_meta(std::span<const RecordWrite> puts, Write
   state.add_puts(puts);
   if (!state.write_batch(mode)) return false;
   state.has_records_without_meta = true;
-  // Ascending records are flushed and never compacted, so they need a third of the rate of others.
+  // Count only a third of the bytes. Records that arrive in ascending order are flushed but never compacted, so they
+  // need a third of the usual background rate.
   state.background_rate->on_written(std::chrono::steady_clock::now(), state.batch.GetDataSize() / 3);
   return true;
 }

@@ -1,10 +1,12 @@
-// RocksdbBackend: records in RocksDB with its write-ahead log off, because the Raft log is the write-ahead log. Writes
-// go to a memtable and touch no disk; flushes and compactions run on two background threads of RocksDB, rate-limited.
-// Owned by the store's thread; RocksDB's threads only raise flushed_index() and keep the inventory (store_files.hpp).
-// Does not fsync on the commit path. When to flush is decided in kv/flush_planner.hpp.
+// RocksdbBackend stores the records in RocksDB. RocksDB's write-ahead log is disabled, because the Raft log serves that
+// purpose. Writes go to a memtable without touching the disk, so there is no fsync on the commit path. Flushes and
+// compactions are rate-limited and run on two background threads of RocksDB. The store's thread owns the backend.
+// RocksDB's threads only advance flushed_index() and update the INVENTORY file (store_files.hpp). kv/flush_planner.hpp
+// decides when to flush.
 //
-// On a full disk writes and flushes are refused, reads go on, and RocksDB goes on by itself within seconds of there
-// being room again. Damage is noted and thrown (kv/damage.hpp). Every other error of the disk ends the process.
+// While the disk is full, writes and flushes are refused but reads continue. RocksDB resumes by itself within seconds
+// after space becomes available. Damage is recorded and thrown as an exception (kv/damage.hpp). Any other disk error
+// terminates the process.
 #pragma once
 
 #include <cstddef>
@@ -18,40 +20,51 @@
 
 namespace whitewater::kv {
 
-// Defaults keep an idle member small; the write path never waits for them.
+// The settings of a RocksdbBackend. The defaults keep an idle member small without making the write path wait.
 struct RocksdbOptions {
-  std::string directory;                       // created when missing
-  std::size_t write_buffer_bytes = 8UL << 20;  // one memtable; it is allocated as it fills
-  int write_buffers_max = 6;                   // filled and not yet flushed; beyond, writes are refused or wait
-  // A smaller table is merged with the next one, or the store would have too many files.
+  // The store's directory, which is created if it is missing.
+  std::string directory;
+  // The size of one memtable. Its memory is allocated as it fills.
+  std::size_t write_buffer_bytes = 8UL << 20;
+  // The limit on memtables that are not flushed yet. Beyond it, writes are refused or have to wait.
+  int write_buffers_max = 6;
+  // The minimum size of an SST file that is kept separate. A smaller one is merged with the next, so that the store
+  // does not get too many files.
   std::size_t separate_table_bytes_min = 2UL << 20;
   std::size_t block_cache_bytes = 2UL << 20;
   std::size_t record_cache_bytes = 6UL << 20;
-  std::int64_t background_bytes_per_second = 64L << 20;  // flush and compaction together
-  int background_factor = 0;  // it may also be so many times as fast as the writes, which would otherwise have to wait
+  // The limit on the combined write rate of flushes and compactions.
+  std::int64_t background_bytes_per_second = 64L << 20;
+  // The background rate limit may rise to this multiple of the incoming write rate, so that writes do not have to wait
+  // for flushes and compactions.
+  int background_factor = 0;
   int open_files_max = 256;
-  bool has_write_thread = false;                 // for begin_write(); it pays only with a core to spare
-  std::function<void(base::Duration)> on_write;  // called with the duration of each group's write
-  // Called while the store is opened, with a sentence for the log: what was damaged and what was done.
+  // Whether to start a thread for begin_write(). This helps only if a CPU core is free.
+  bool has_write_thread = false;
+  // Called after each WriteGroup is written, with the duration of the write.
+  std::function<void(base::Duration)> on_write;
+  // Called if the store is repaired while it opens, with a log message that describes the damage and the repair.
   std::function<void(const std::string&)> on_repair;
-  // Called on a thread of RocksDB when the disk begins to refuse the store's writes for lack of room, with its words.
+  // Called on a RocksDB thread, with the error message, when the store's writes start to fail because the disk is full.
   std::function<void(const std::string&)> on_no_room;
-  // Called while for_each() lasts, after every 1,024 records, with the revision that it has reached and the last one.
+  // Called after every 1,024 records during for_each(), with the revision reached so far and the store's last revision.
   std::function<void(Revision, Revision)> on_reading;
 };
 
 class RocksdbBackend final : public Backend {
  public:
-  // Throws StoreDamage, or another base::FatalError: data_directory (cannot open, locked), newer_format, disk.
+  // Opens the store. Throws StoreDamage, or another base::FatalError with the code `data_directory` (the directory
+  // cannot be opened or is locked), `newer_format` or `disk`.
   explicit RocksdbBackend(const RocksdbOptions& options);
-  // Flushes, unless damage has stopped the writes. What was written is within the durable log, so that this is safe at any time. Every view is gone by then.
+  // Flushes and closes the store. It skips the flush if damage has stopped the writes. The flush is safe at any time,
+  // because everything written is already durable in the Raft log. All views must have been destroyed before.
   ~RocksdbBackend() override;
   RocksdbBackend(const RocksdbBackend&) = delete;
   RocksdbBackend& operator=(const RocksdbBackend&) = delete;
 
   [[nodiscard]] StoreMeta meta() const override;
   [[nodiscard]] bool is_empty() const override;
-  // Pins a sequence number of RocksDB, no file and no memtable.
+  // The returned view pins a RocksDB sequence number, but no file and no memtable.
   [[nodiscard]] std::unique_ptr<BackendView> open_view() const override;
   [[nodiscard]] std::unique_ptr<BackendView> open_brief_view() const override;
   [[nodiscard]] std::unique_ptr<Remains> open_remains() override;

@@ -1,5 +1,6 @@
-// BackgroundRate: the limit on what flushes and compactions write. It keeps their bursts away from the log's disk, and
-// rises with the writes, because a fixed limit would bound those too. Owned by RocksdbBackend, on the store's thread.
+// BackgroundRate adjusts the limit on the write rate of flushes and compactions. The limit keeps their bursts from
+// slowing down the Raft log's disk. It rises with the rate of incoming writes, because a fixed limit would also cap
+// those writes. RocksdbBackend owns it and uses it on the store's thread.
 #pragma once
 
 #include <rocksdb/rate_limiter.h>

@@ -13,14 +13,14 @@ std::string bulk_path(const std::string& directory) { return directory + "/BULK.
 }  // namespace
 
 void BulkTable::remove_leftover(const std::string& directory) {
-  std::error_code ignored;  // the next bulk write tries again
+  std::error_code ignored;  // If the removal fails, the next bulk write retries it.
   std::filesystem::remove(bulk_path(directory), ignored);
 }
 
 BulkTable::BulkTable(rocksdb::DB& db, std::span<const RecordId> erases)
     : db_(db),
       writer_(rocksdb::EnvOptions(), db.GetOptions(), db.DefaultColumnFamily(), /*invalidate_page_cache=*/false) {
-  // A leftover may be a second name of a table that is in use, so it must never be overwritten.
+  // A leftover file may be a hard link to an SST file that is in use, so it must be unlinked and never overwritten.
   const std::string path = bulk_path(db.GetName());
   std::error_code error;
   std::filesystem::remove(path, error);
@@ -36,8 +36,11 @@ void BulkTable::add(RecordWrite put) {
   if (status_.ok()) status_ = writer_.Put(slice(encode_name(put.id)), {put.bytes.data(), put.bytes.size()});
 }
 
-// 1. The table is synced. 2. Every earlier group is flushed: the table is durable once RocksDB has it, and a crash must
-// leave a prefix of history. 3. RocksDB adds the table to its manifest.
+// The order of the steps matters:
+// 1. Sync the new SST file.
+// 2. Flush all earlier writes. The file is durable as soon as RocksDB ingests it, and a crash must leave a prefix of
+//    the history.
+// 3. Ingest the file, which adds it to RocksDB's manifest.
 rocksdb::Status BulkTable::ingest() {
   if (status_.ok()) status_ = writer_.Finish();
   rocksdb::FlushOptions flush;
@@ -45,7 +48,8 @@ rocksdb::Status BulkTable::ingest() {
   if (status_.ok()) status_ = db_.Flush(flush);
   rocksdb::IngestExternalFileOptions options;
   options.move_files = true;
-  // With this number in it a repair refuses the table. Without it a repair would take the table for the oldest.
+  // Write the global sequence number into the SST file, which makes a repair refuse the file. Without the number, a
+  // repair would mistake the file for the oldest one.
   options.write_global_seqno = true;
   if (status_.ok()) status_ = db_.IngestExternalFile({bulk_path(db_.GetName())}, options);
   return status_;

@@ -1,6 +1,6 @@
-// BulkTable: a group of any size as one table file, which RocksDB takes over atomically. A write batch would have to
-// be in memory twice, and would hold the store's thread while it enters the write buffer. The result is an ordinary
-// table, so earlier versions open the store. Owned by RocksdbBackend; used by one thread at a time.
+// BulkTable writes a batch of any size as one SST file, which RocksDB ingests atomically. A WriteBatch would have to be
+// in memory twice, and would block the store's thread while it is inserted into the memtable. The result is an ordinary
+// SST file, so earlier versions can still open the store. RocksdbBackend owns it, and one thread at a time uses it.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -16,24 +16,24 @@ namespace whitewater::kv {
 
 class BulkTable {
  public:
-  // `erases` ascend and come before every put.
+  // `erases` must be in ascending order, and must sort before every record that is passed to add().
   BulkTable(rocksdb::DB& db, std::span<const RecordId> erases);
   ~BulkTable();
   BulkTable(const BulkTable&) = delete;
   BulkTable& operator=(const BulkTable&) = delete;
 
-  // Writes to the page cache. ingest() reports an error.
+  // Appends a record to the file without syncing it. If this fails, ingest() returns the error.
   void add(RecordWrite put);
-  // Waits for the disk: not for the store's thread.
+  // Syncs the file and adds it to the database. It waits for the disk, so it must not run on the store's thread.
   [[nodiscard]] rocksdb::Status ingest();
 
-  // Removes the file that a crash has left in the store's folder.
+  // Removes the temporary SST file that a crash may have left in the store's directory.
   static void remove_leftover(const std::string& directory);
 
  private:
   rocksdb::DB& db_;
   rocksdb::SstFileWriter writer_;
-  rocksdb::Status status_;  // the first error
+  rocksdb::Status status_;  // The first error that has occurred, if any.
 };
 
 }  // namespace whitewater::kv

@@ -8,11 +8,13 @@
 namespace whitewater::kv {
 namespace {
 
-// Looked up under one lock.
+// The maximum number of records that are looked up while the cache's lock is held once.
 constexpr std::size_t lookups_max = 64;
-// A record of 10 kB is read from the page cache in about 20 µs, and from a disk in 100 µs or more.
+// An average read time of at least this much means that reads go to the disk. A record of 10 kB is read from the page
+// cache in about 20 µs, and from a disk in 100 µs or more.
 constexpr std::chrono::nanoseconds disk_read_time_min = std::chrono::microseconds(80);
-// One read counts for no more than this, because its thread may have waited for a core instead.
+// The upper bound on what one read contributes to the average read time. A slower read may have waited for a CPU core
+// and not for the disk.
 constexpr std::chrono::nanoseconds counted_read_time_max = std::chrono::milliseconds(1);
 constexpr int averaged_reads = 32;
 
@@ -35,7 +37,8 @@ bool CachedRecords::read(std::span<const RecordId> ids, Caching caching, const V
     }
   }
   return missing.empty() || read_backend(missing, [&](std::size_t i, std::string_view bytes) {
-           visit(positions[i], bytes);  // first, because it throws for a damaged record
+           // Visit the record before caching it, because `visit` throws if the record is damaged.
+           visit(positions[i], bytes);
            if (caching == Caching::fill) cache_.add(missing[i], bytes);
          });
 }
@@ -55,8 +58,9 @@ void CachedRecords::note_read_time(std::chrono::nanoseconds per_record) const {
                    std::memory_order_relaxed);
 }
 
-// The cache also keeps records that nobody will read again, until newer ones push them out. Without this limit, a busy
-// member with a small store would fill all of a large machine's share with those.
+// Limits the cache to half of the store's size, but not to less than 128 MiB. The cache also keeps records that nobody
+// will read again, until newer ones evict them. Without this limit, a busy member with a small store would fill the
+// whole cache allowance of a large machine with such records.
 void CachedRecords::fit_cache_to(std::uint64_t store_bytes) const {
   constexpr std::uint64_t small_cache_bytes = 128UL << 20;
   cache_.set_bytes_max(std::min<std::uint64_t>(cache_bytes_max_, std::max(small_cache_bytes, store_bytes / 2)));

@@ -1,5 +1,6 @@
-// CachedRecords: the records of a backend behind a RecordCache, for any thread. A look-up in RocksDB takes thirty times as
-// long as one in the cache, also when its block is in memory. Shared by the backend and the reads that are under way.
+// CachedRecords reads the records of a backend through a RecordCache, on any thread. A look-up in RocksDB takes thirty
+// times as long as one in the cache, even if the block is in memory. The backend and the reads in progress share
+// ownership of it.
 #pragma once
 
 #include <atomic>
@@ -13,7 +14,7 @@ namespace whitewater::kv {
 
 class CachedRecords final : public RecordSource {
  public:
-  // `backend` lives until close(), and any thread may call its read().
+  // `backend` must stay alive until close() is called, and its read() must be safe to call from any thread.
   CachedRecords(const Backend& backend, std::size_t cache_bytes_max)
       : backend_(&backend), cache_bytes_max_(cache_bytes_max), cache_(cache_bytes_max) {}
 
@@ -26,7 +27,7 @@ class CachedRecords final : public RecordSource {
   void fit_cache_to(std::uint64_t store_bytes) const override;
   [[nodiscard]] std::size_t cache_bytes_max() const override { return cache_.bytes_max(); }
   [[nodiscard]] std::size_t cached_bytes() const override { return cache_.held_bytes(); }
-  // Waits for the reads of the backend that are under way.
+  // Waits for the backend reads in progress and then detaches from the backend.
   void close();
 
  private:
@@ -34,10 +35,11 @@ class CachedRecords final : public RecordSource {
   void note_read_time(std::chrono::nanoseconds per_record) const;
 
   mutable std::shared_mutex closing_;
-  const Backend* backend_;  // null once closed
+  const Backend* backend_;  // Null after close().
   std::size_t cache_bytes_max_;
   mutable RecordCache cache_;
-  // A moving average. Two threads may overwrite each other's update, which does no harm.
+  // A moving average of the time that the backend takes to read one record. Two threads may overwrite each other's
+  // update, which is harmless.
   mutable std::atomic<std::chrono::nanoseconds> read_time_{};
 };
 

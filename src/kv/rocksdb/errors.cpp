@@ -12,9 +12,11 @@
 namespace whitewater::kv {
 namespace {
 
-// A bad sector, and the two ways in which file systems report a wrong checksum of their own.
+// The errno values that mean lost data. EIO reports a bad sector, and file systems use the other two to report a
+// mismatch of their own checksums.
 constexpr std::array lost_data_errors = {EIO, EBADMSG, EUCLEAN};
-// How RocksDB begins the text of an error of a read. A compaction reads and writes, and only the text tells which failed.
+// The texts with which RocksDB's messages for read errors begin. A compaction both reads and writes, and only the
+// message shows which of the two failed.
 constexpr std::array<std::string_view, 6> read_texts = {"While pread",
                                                         "While reading file sequentially",
                                                         "While open a file for random read",
@@ -26,7 +28,7 @@ constexpr std::array<std::string_view, 6> read_texts = {"While pread",
 
 bool is_lost_data(int error) { return std::ranges::find(lost_data_errors, error) != lost_data_errors.end(); }
 
-// A status keeps the error's text, and not its number.
+// This has to match on the message, because a RocksDB status keeps the text of an errno but not its number.
 bool is_unreadable(const rocksdb::Status& status) {
   if (!status.IsIOError() || status.getState() == nullptr) return false;
   const auto has = [text = std::string_view(status.getState())](std::string_view part) {

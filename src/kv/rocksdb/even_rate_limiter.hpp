@@ -1,6 +1,7 @@
-// EvenRateLimiter: spaces the writes of flushes and compactions evenly, because a sync of the log waits for all that the
-// disk has taken before it. Each writer sleeps until its own turn, and none has to wake another. RocksDB's own limiter can
-// lose such a wake-up, which stops a flush for good (facebook/rocksdb issue 11742). Any thread may call it.
+// EvenRateLimiter spaces the writes of flushes and compactions evenly, because a sync of the Raft log has to wait for
+// all data that was sent to the disk before it. Each writer sleeps until its own time slot, so no writer has to wake
+// another. RocksDB's own limiter can lose such a wake-up, which stalls a flush forever (facebook/rocksdb issue 11742).
+// Any thread may call it.
 #pragma once
 
 #include <rocksdb/rate_limiter.h>
@@ -23,7 +24,8 @@ class EvenRateLimiter final : public rocksdb::RateLimiter {
       : bucket_(static_cast<std::uint64_t>(bytes_per_second),
                 static_cast<std::size_t>(bytes_per_second * credit_ms / 1000)) {}
 
-  // When a write of this size may begin. It takes its turn behind those that asked before.
+  // Reserves a time slot for a write of `bytes` after all earlier reservations, and returns the time at which the write
+  // may begin.
   [[nodiscard]] Clock::time_point take_turn(std::int64_t bytes, Clock::time_point now) {
     const std::scoped_lock lock(mutex_);
     return now + bucket_.take(static_cast<std::size_t>(bytes), {now.time_since_epoch()});
@@ -42,12 +44,13 @@ class EvenRateLimiter final : public rocksdb::RateLimiter {
     return static_cast<std::int64_t>(bucket_.rate());
   }
   [[nodiscard]] std::int64_t GetSingleBurstBytes() const override { return step_bytes; }
-  // The interface asks for statistics, which nobody reads.
+  // RocksDB's interface requires these two statistics, but nothing reads them.
   [[nodiscard]] std::int64_t GetTotalBytesThrough(rocksdb::Env::IOPriority) const override { return 0; }
   [[nodiscard]] std::int64_t GetTotalRequests(rocksdb::Env::IOPriority) const override { return 0; }
 
  private:
-  // A writer that had to wait for a core may catch up by this much.
+  // A writer that was delayed, for example by waiting for a CPU core, may catch up on this many milliseconds of its
+  // rate.
   static constexpr std::int64_t credit_ms = 8;
 
   mutable std::mutex mutex_;

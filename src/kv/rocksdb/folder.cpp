@@ -44,7 +44,7 @@ DiskFile read_from_disk(const std::string& path, std::size_t bytes_max) {
 
 StoreFolder look_at(const std::string& directory) {
   StoreFolder folder;
-  std::error_code ignored;  // RocksDB says why a folder cannot be read
+  std::error_code ignored;  // If the directory cannot be read, RocksDB reports the reason when it opens the store.
   for (const auto& file : fs::directory_iterator(directory, ignored)) {
     const std::string name = file.path().filename().string();
     if (name == "CURRENT") folder.current = read_file(file.path().string());

@@ -1,5 +1,5 @@
-// Which files are in the folder of a store. Functions without state; RocksDB's threads call them too. Does not judge
-// what it finds (store_files.hpp) and repairs nothing (repair.hpp).
+// These functions list and read the files in a store's directory. They have no state, and RocksDB's threads call them
+// too. They neither evaluate what they find (see store_files.hpp) nor repair anything (see repair.hpp).
 #pragma once
 
 #include <string>
@@ -14,9 +14,10 @@ inline constexpr const char* inventory_name = "INVENTORY";
 
 struct DiskFile {
   std::string bytes;
-  int error = 0;  // an errno
+  int error = 0;  // The errno of the failed open or read, or 0 on success.
 };
-// The first `bytes_max` of a synced file, past the page cache.
+// Reads up to `bytes_max` bytes from the start of a file, from the disk and not from the page cache. The file must have
+// been synced.
 [[nodiscard]] DiskFile read_from_disk(const std::string& path, std::size_t bytes_max);
 
 [[nodiscard]] StoreFolder look_at(const std::string& directory);

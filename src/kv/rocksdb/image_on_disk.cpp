@@ -13,7 +13,8 @@
 namespace whitewater::kv {
 namespace {
 
-// So much may be on its way to the disk. A sync of the log waits for all of it.
+// The limit on bytes that have been written but have not reached the disk yet. A sync of the Raft log has to wait for
+// all of them.
 constexpr std::uint64_t unwritten_bytes_max = 1UL << 20;
 
 }  // namespace
@@ -72,12 +73,13 @@ void ImageOnDisk::begin_draft() {
   });
 }
 
-// The last room of a volume is for the log and the records.
+// Appends `bytes` to the new image file. It fails if disk space is low, because the remaining space is needed for the
+// Raft log and the records.
 bool ImageOnDisk::write_draft(std::string_view bytes) {
   if (is_room_short(directory_)) return false;
   if (::write(draft_.get(), bytes.data(), bytes.size()) != static_cast<ssize_t>(bytes.size())) return false;
   const std::uint64_t offset = std::exchange(draft_bytes_, draft_bytes_ + bytes.size());
-  // These spread the work of the final sync. A file system may lack them.
+  // The sync_file_range calls spread out the work of the final sync. A file system may not support them.
   (void)::sync_file_range(draft_.get(), static_cast<off_t>(offset), 0, SYNC_FILE_RANGE_WRITE);
   if (draft_bytes_ > unwritten_bytes_max) {
     const std::uint64_t from = offset - std::min(offset, unwritten_bytes_max);
@@ -94,7 +96,8 @@ void ImageOnDisk::append(std::string bytes) {
   begin([this, bytes = std::move(bytes)] { return write_draft(bytes); });
 }
 
-// The folder is not synced: after a power cut either image will do.
+// The directory is not synced after the rename, because both the old and the new image are usable after a power
+// failure.
 void ImageOnDisk::publish() {
   begin([this] {
     return ::fdatasync(std::exchange(draft_, {}).get()) == 0 && std::rename(draft_path_.c_str(), path_.c_str()) == 0;

@@ -1,6 +1,6 @@
-// ImageOnDisk: the image of the index as the file INDEX in the store's folder, where RocksDB and earlier versions ignore it.
-// Owned by RocksdbBackend, on the store's thread. The draft is written on the thread `index-image`, which begins with the
-// first one.
+// ImageOnDisk keeps the index image (a saved copy of the key index) in the file INDEX in the store's directory. RocksDB
+// and earlier versions ignore that file. RocksdbBackend owns this object and uses it on the store's thread. A new image
+// is first written as a draft on the thread `index-image`, which starts with the first draft.
 #pragma once
 
 #include <future>
@@ -15,7 +15,7 @@ namespace whitewater::kv {
 
 class ImageOnDisk final : public ImageFile {
  public:
-  // Removes a draft that an earlier run has left.
+  // The constructor removes any unfinished image file that an earlier run has left.
   ImageOnDisk(std::string directory, std::string owner);
   ~ImageOnDisk() override;
   ImageOnDisk(const ImageOnDisk&) = delete;
@@ -31,7 +31,7 @@ class ImageOnDisk final : public ImageFile {
   [[nodiscard]] BackgroundWork state() override;
 
  private:
-  // `work` returns whether it has succeeded.
+  // Runs `work` on the background thread. `work` returns whether it succeeded.
   void begin(std::function<bool()> work);
   [[nodiscard]] bool write_draft(std::string_view bytes);
   void remove_draft();
@@ -40,8 +40,8 @@ class ImageOnDisk final : public ImageFile {
   std::string path_;
   std::string draft_path_;
   std::string owner_;
-  base::UniqueFd image_;  // while a start reads it
-  // These three are the thread's while it works.
+  base::UniqueFd image_;  // The image file, which is open while it is read at startup.
+  // The next three fields belong to the background thread while it runs a task.
   base::UniqueFd draft_;
   std::uint64_t draft_bytes_ = 0;
   bool has_failed_ = false;

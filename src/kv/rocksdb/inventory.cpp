@@ -17,20 +17,21 @@
 namespace whitewater::kv {
 namespace {
 
-// Without the ids and the checksum.
+// Returns an inventory of the database's live files, without the ids of the SST files and the manifest's checksum.
 std::optional<StoreInventory> live_files(rocksdb::DB& db) {
   std::vector<std::string> files;
   StoreInventory inventory;
   if (!db.GetLiveFiles(files, &inventory.manifest_bytes, false).ok()) return std::nullopt;
   for (const std::string& file : files) {
-    const std::string_view name = std::string_view(file).substr(1);  // after a slash
+    const std::string_view name = std::string_view(file).substr(1);  // Skip the leading slash.
     if (const auto table = base::number_between("", name, table_suffix)) inventory.tables.insert(*table);
     if (const auto manifest = base::number_between(manifest_prefix, name, "")) inventory.manifest = *manifest;
   }
   return inventory;
 }
 
-// RocksDB writes a new manifest, names it in CURRENT, and only then calls it its own.
+// Returns whether the directory has a manifest with a higher number than `manifest`. RocksDB first writes a new
+// manifest, then points CURRENT to it, and only then reports it as a live file.
 bool has_newer_manifest(const std::string& directory, std::uint64_t manifest) {
   std::error_code error;
   for (std::filesystem::directory_iterator file(directory, error), end; !error && file != end; file.increment(error)) {
@@ -39,7 +40,8 @@ bool has_newer_manifest(const std::string& directory, std::uint64_t manifest) {
   return false;
 }
 
-// Empty when the file begins as it should, and after an error that says nothing about it.
+// Describes what is wrong with `file`. Returns an empty string if its contents are correct (`is_right`), or if the read
+// failed with an error that does not indicate damage.
 std::string fault_of(const DiskFile& file, bool is_right) {
   if (file.error == ENOENT) return "is missing";
   if (is_lost_data(file.error)) return "cannot be read: " + std::generic_category().message(file.error);
@@ -107,7 +109,8 @@ FilesCheck InventoryKeeper::check() {
   return result;
 }
 
-// What RocksDB has added since the last inventory is checked once the next one knows it.
+// The checksum covers the manifest only as far as the last inventory knows it. Bytes that RocksDB has appended since
+// are checked after the next inventory.
 void InventoryKeeper::check_manifest(const StoreInventory& live, FilesCheck& result) const {
   const std::string path = db_->GetName() + "/" + manifest_name(live.manifest);
   const DiskFile file = read_from_disk(path, live.manifest_bytes);
@@ -119,13 +122,15 @@ void InventoryKeeper::check_manifest(const StoreInventory& live, FilesCheck& res
   }
   const std::string fault = fault_of(file, is_right);
   if (fault.empty()) return;
-  // RocksDB may have begun a new manifest meanwhile, and deleted this one.
+  // Report damage only if this manifest is still live. RocksDB may have started a new one and deleted this one
+  // meanwhile.
   const auto now = live_files(*db_);
   if (now && now->manifest == live.manifest)
     result.damage = "the file " + path + ", the store's list of tables, " + fault;
 }
 
-// RocksDB may still change its manifest between the last look and the write. The next check or start then mends CURRENT.
+// Rewrites CURRENT if it does not name the live manifest. RocksDB may still switch to a new manifest between the last
+// check here and the write. In that case the next check or the next start repairs CURRENT.
 void InventoryKeeper::check_current(std::uint64_t manifest, FilesCheck& result) const {
   const std::string& directory = db_->GetName();
   const std::string line = manifest_name(manifest) + "\n";
@@ -135,7 +140,7 @@ void InventoryKeeper::check_current(std::uint64_t manifest, FilesCheck& result) 
   if (fault.empty() || has_newer_manifest(directory, manifest)) return;
   const auto now = live_files(*db_);
   if (!now || now->manifest != manifest) return;
-  // Without room for it, the next start mends it.
+  // If the disk has no space for this write, the next start repairs CURRENT.
   if (base::replace_file(directory, "CURRENT", line) == 0) {
     result.mended.push_back("the file " + directory + "/CURRENT " + fault + "; it was written anew");
   }
@@ -144,7 +149,8 @@ void InventoryKeeper::check_current(std::uint64_t manifest, FilesCheck& result) 
 void InventoryKeeper::check_inventory(FilesCheck& result) {
   if (!known_) return;
   const std::string& directory = db_->GetName();
-  if (!is_written_) return write(directory);  // the disk had no room for it
+  // If the last write of INVENTORY failed, for example on a full disk, retry it instead of checking the file.
+  if (!is_written_) return write(directory);
   const std::string path = directory + "/" + inventory_name;
   const std::string bytes = encode_inventory(*known_);
   const DiskFile file = read_from_disk(path, bytes.size() + 1);

@@ -1,6 +1,7 @@
-// InventoryKeeper: writes the file INVENTORY of an open store (store_files.hpp), and checks the store's small files against
-// what it knows. Shared by the backend, RocksDB's listener and the scrub. Any thread; note() and check() wait for the disk.
-// Reads no table beyond its id (table_check.hpp does).
+// InventoryKeeper writes the file INVENTORY, a second list of an open store's SST files (store_files.hpp). It also
+// checks CURRENT, the manifest and INVENTORY against what it remembers of them. The backend, RocksDB's listener and the
+// scrub share it. Any thread may call it, but note() and check() wait for the disk. From an SST file it reads only the
+// id; table_check.hpp checks the contents.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -18,20 +19,21 @@ namespace whitewater::kv {
 
 class InventoryKeeper {
  public:
-  // If it fails, the earlier inventory stays, which may still be of use.
+  // Writes the current list of SST files to the file INVENTORY. If that fails, the previous INVENTORY stays in place
+  // and may still be useful.
   void note(rocksdb::DB& db);
-  // By number, of the last inventory. Does not wait for the disk.
+  // Returns the unique ids of the SST files in the last inventory, keyed by file number. It does not wait for the disk.
   [[nodiscard]] std::map<std::uint64_t, std::string> table_ids() const;
 
-  // Between these two, check() looks at this store. close() waits for a check that is under way.
+  // check() examines `db` only between open() and close(). close() waits for a check that is in progress.
   void open(rocksdb::DB& db);
   void close();
-  // Reads CURRENT, the manifest and INVENTORY from the disk. RocksDB only appends to its manifest, so that one cannot be
-  // mended; the other two are written anew.
+  // Reads CURRENT, the manifest and INVENTORY from the disk and verifies them. It rewrites a damaged CURRENT or
+  // INVENTORY. A damaged manifest cannot be repaired, because RocksDB only appends to it.
   [[nodiscard]] FilesCheck check();
 
  private:
-  // Brings known_ up to date. False: it stays as it was.
+  // Updates `known_` from the database's live files. Returns false and leaves `known_` unchanged if that fails.
   bool update(rocksdb::DB& db);
   void write(const std::string& directory);
   void check_manifest(const StoreInventory& live, FilesCheck& result) const;
@@ -40,9 +42,10 @@ class InventoryKeeper {
 
   std::mutex mutex_;
   rocksdb::DB* db_ = nullptr;
-  // Each byte of the manifest and each table's id is read into it once, so that later damage does not pass for the truth.
+  // The latest inventory. Each byte of the manifest and each SST file's id is read into it only once, so that later
+  // damage on the disk is not accepted as correct.
   std::optional<StoreInventory> known_;
-  bool is_written_ = false;  // known_ is in the file
+  bool is_written_ = false;  // Whether `known_` has been written to the file INVENTORY.
   mutable std::mutex ids_mutex_;
   std::map<std::uint64_t, std::string> table_ids_;
 };

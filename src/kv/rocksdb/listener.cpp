@@ -25,7 +25,8 @@ void BackgroundListener::OnErrorRecoveryEnd(const rocksdb::BackgroundErrorRecove
   failures_->on_recovered();
 }
 
-// Linux has a priority for each thread. The lowest would not do: this thread takes locks that the store's thread needs.
+// On Linux, setpriority() can apply to a single thread. The compaction thread does not get the lowest priority, because
+// it takes locks that the store's thread needs.
 void BackgroundListener::OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) {
   constexpr int niceness = 10;
   if (::gettid() == ::getpid()) return;

@@ -1,6 +1,7 @@
-// What RocksDB's threads have done: which applied index is durable (FlushTracker), and which tables there are, whether
-// room is lacking and what has failed for good (BackgroundListener). Owned by RocksdbBackend; called from the store's
-// thread and from RocksDB's. Does not start flushes and does not repair.
+// These classes track the work of RocksDB's background threads. FlushTracker knows which applied index is durable.
+// BackgroundListener tracks which SST files exist, whether the disk is full, and which errors are permanent.
+// RocksdbBackend owns both, and they are called on the store's thread and on RocksDB's threads. They neither start
+// flushes nor repair anything.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -22,11 +23,12 @@
 
 namespace whitewater::kv {
 
-// A flush that RocksDB starts by itself is known to within this many of its sequence numbers.
+// FlushTracker records the applied index about once per this many RocksDB sequence numbers. This is the precision with
+// which it knows the extent of a flush that RocksDB starts by itself.
 inline constexpr std::uint64_t flush_mark_sequences = 256;
 
-// Which applied index is durable. The store's thread notes how far each sequence number carries; RocksDB's flush thread
-// says up to which sequence number its files go.
+// Tracks which applied index is durable. The store's thread reports which applied index each RocksDB sequence number
+// corresponds to. RocksDB's flush thread reports the highest sequence number that it has flushed.
 class FlushTracker {
  public:
   struct Position {
@@ -40,7 +42,8 @@ class FlushTracker {
     flushed_sequence_ = sequence;
     flushed_ = {meta.applied, meta.current};
   }
-  // Everything that `meta` speaks of has sequence numbers up to `sequence`.
+  // Records that all writes that `meta` covers have sequence numbers up to `sequence`. Unless `is_exact` is set, the
+  // call is ignored if `sequence` is close to the last recorded one.
   void on_written(std::uint64_t sequence, const StoreMeta& meta, bool is_exact) {
     const std::lock_guard lock(mutex_);
     if (!is_exact && !marks_.empty() && sequence - marks_.back().first < flush_mark_sequences) return;
@@ -70,28 +73,29 @@ class FlushTracker {
   Position flushed_;
 };
 
-// Notes what RocksDB's threads have finished.
+// Receives RocksDB's notifications about flushes, compactions and background errors.
 class BackgroundListener final : public rocksdb::EventListener {
  public:
   BackgroundListener(std::shared_ptr<FlushTracker> tracker, std::shared_ptr<InventoryKeeper> inventory,
                      std::shared_ptr<Failures> failures)
       : tracker_(std::move(tracker)), inventory_(std::move(inventory)), failures_(std::move(failures)) {}
-  // Before the store is opened.
+  // Sets the function to call when the disk becomes full. It must be set before the store is opened.
   void on_no_room_call(std::function<void(const std::string&)> call) { on_no_room_ = std::move(call); }
-  // There is one flush thread, so files are finished in the order of their writes, and everything up to this one is
-  // durable. The inventory is written first: once the index is known to be durable the log is released up to there, and
-  // a repair by an older inventory would need those entries.
+  // Marks all writes up to the flushed file as durable. This is correct because there is only one flush thread, so
+  // files are finished in the order of their writes. The file INVENTORY is updated first. Once an index is reported as
+  // durable, the Raft log is truncated up to it, and a repair from an older INVENTORY would need the truncated entries.
   void OnFlushCompleted(rocksdb::DB* db, const rocksdb::FlushJobInfo& info) override;
-  // Notes only errors that RocksDB gives up on. After a softer error, and while the disk has no room, it tries again
-  // itself.
+  // Records a failure only for errors after which RocksDB stops for good. After a soft error, and while the disk is
+  // full, RocksDB retries by itself.
   void OnBackgroundError(rocksdb::BackgroundErrorReason, rocksdb::Status* error) override;
   void OnErrorRecoveryEnd(const rocksdb::BackgroundErrorRecoveryInfo& info) override;
-  // Lowers the priority of RocksDB's compaction thread, so that requests go first where cores are short.
+  // Lowers the priority of RocksDB's compaction thread, so that requests take precedence when CPU cores are scarce.
   void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override;
-  // RocksDB deletes the tables that went into the compaction only afterwards.
+  // Updates the file INVENTORY. RocksDB deletes the compaction's input files only after this call.
   void OnCompactionCompleted(rocksdb::DB* db, const rocksdb::CompactionJobInfo&) override;
 
-  // RocksDB has stopped and waits for room. It goes on only once no flush is under way, so ask for none.
+  // Returns whether RocksDB has stopped and waits for disk space. It resumes only when no flush is in progress, so
+  // callers must not request a flush in this state.
   [[nodiscard]] bool lacks_room() const { return lacks_room_; }
 
  private:

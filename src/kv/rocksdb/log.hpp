@@ -1,6 +1,7 @@
-// RocksdbLog: the file LOG of a store, where RocksDB writes its warnings. RocksDB's own logger fails an assertion, and
-// so ends the process, when it writes again after the disk was full. This one loses the line. Owned by the open
-// database and called from RocksDB's threads. Does not keep old lines: past 1 MiB the file begins anew.
+// RocksdbLog writes RocksDB's warnings to the file LOG in the store's directory. It replaces RocksDB's own logger,
+// which fails an assertion and aborts the process when it writes again after the disk was full. This logger drops the
+// line instead. The open database owns it, and RocksDB's threads call it. The file is truncated when it exceeds 1 MiB,
+// so old lines are not kept.
 #pragma once
 
 #include <rocksdb/env.h>
@@ -17,7 +18,7 @@ namespace whitewater::kv {
 
 class RocksdbLog final : public rocksdb::Logger {
  public:
-  // Makes the directory where it is missing, and begins the file anew.
+  // Creates the directory if it is missing, and truncates the file LOG.
   explicit RocksdbLog(const std::string& directory) : Logger(rocksdb::WARN_LEVEL) {
     std::error_code ignored;
     std::filesystem::create_directories(directory, ignored);

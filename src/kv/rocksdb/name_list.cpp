@@ -11,7 +11,7 @@
 namespace whitewater::kv {
 namespace {
 
-// All names in their order, as numbers.
+// A record id as a single integer with the same ordering, so that ids can be incremented and bisected.
 __extension__ using Ordinal = unsigned __int128;
 
 Ordinal ordinal_of(RecordId id) { return id.main < 0 ? 0 : static_cast<Ordinal>(id.main) << 32 | id.sub; }
@@ -50,7 +50,8 @@ NameList list_names(const OpenIterator& open, rocksdb::ReadOptions options, Reco
     bytes += record_header_bytes + cursor->value().size();
     if (bytes >= bytes_max) return list;
   }
-  // An iterator does not show the erases that it has passed, but it tells where it has stopped.
+  // If the iterator failed, extend the list's range to where it stopped. An iterator does not return the deletions that
+  // it has skipped, but a property reports its last position.
   std::string stop;
   if (cursor->status().ok()) {
     list.upto = upto;
@@ -61,10 +62,12 @@ NameList list_names(const OpenIterator& open, rocksdb::ReadOptions options, Reco
   return list;
 }
 
-// RocksDB does not show a table's index. So seeks go further and further until one succeeds, and then close in.
+// RocksDB does not expose the block index of an SST file. So this function seeks in doubling steps until a seek
+// succeeds, and then finds the boundary by binary search.
 RecordId end_of_bad_block(const OpenIterator& open, rocksdb::ReadOptions options, RecordId after, RecordId last) {
   WW_ASSERT(after < last);
-  options.max_skippable_internal_keys = 1;  // or a seek would pass all erases, up to the next bad block
+  // Without this limit, a seek would skip over all deletions and could run into the next corrupt block.
+  options.max_skippable_internal_keys = 1;
   const auto is_readable = [&](Ordinal name) {
     const auto cursor = open(options);
     cursor->Seek(seek_name(name_at(name)));

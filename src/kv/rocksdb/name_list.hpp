@@ -1,5 +1,6 @@
-// The names that one table or the write buffer holds in a range, and where a bad block interrupts them. Functions without
-// state, for the remains of a store; any thread. A name in the list may be erased in another table.
+// These functions list the record ids (names) that one SST file or the memtables hold in a range, and find where a
+// corrupt block interrupts them. They are used to read what is left of a damaged store. They have no state, and any
+// thread may call them. A listed record may have been deleted by another SST file.
 #pragma once
 
 #include <rocksdb/iterator.h>
@@ -15,22 +16,26 @@
 namespace whitewater::kv {
 
 struct NameList {
-  std::vector<RecordId> names;  // ascending, without those of meta records
-  RecordId upto;                // no name is left out up to here; `after` itself: what follows cannot be read
+  std::vector<RecordId> names;  // The record ids in ascending order, without those of meta records.
+  // The list is complete up to this id. If it equals the `after` argument of list_names(), the data directly after that
+  // id is unreadable.
+  RecordId upto;
 };
 
 using OpenIterator = std::function<std::unique_ptr<rocksdb::Iterator>(const rocksdb::ReadOptions&)>;
 
-// As RocksDB holds it. Unlike encode_name() it takes any id: one before the first revision gives the lowest name.
+// Returns the RocksDB key for `id`. Unlike encode_name(), it accepts any id. An id before the first revision yields the
+// lowest possible key.
 [[nodiscard]] std::string seek_name(RecordId id);
-// `id` is not the last of all.
+// Returns the next possible record id after `id`. `id` must be less than end_of_records.
 [[nodiscard]] RecordId name_after(RecordId id);
 
-// Of (after, upto], until their records take about `bytes_max`.
+// Lists the record ids in (after, upto]. It stops early once their records add up to about `bytes_max` bytes.
 [[nodiscard]] NameList list_names(const OpenIterator& open, rocksdb::ReadOptions options, RecordId after, RecordId upto,
                                   std::size_t bytes_max);
 
-// For a table that cannot be read right behind `after`: the last name that the bad block may hide, at most `last`.
+// Returns the highest record id that a corrupt block may hide, but at most `last`. Call it for an SST file that is
+// unreadable directly after the id `after`.
 [[nodiscard]] RecordId end_of_bad_block(const OpenIterator& open, rocksdb::ReadOptions options, RecordId after,
                                         RecordId last);
 

@@ -1,5 +1,5 @@
-// OldMetaFilter: drops a meta record that a table was left with (records.hpp) when a compaction rewrites that table
-// anyway. Owned by RocksdbBackend; called on RocksDB's threads.
+// OldMetaFilter drops an outdated meta record that was left at the end of an SST file (records.hpp), when a compaction
+// rewrites that file anyway. RocksdbBackend owns it, and RocksDB's threads call it.
 #pragma once
 
 #include <rocksdb/compaction_filter.h>
@@ -15,7 +15,8 @@ class OldMetaFilter final : public rocksdb::CompactionFilter {
  public:
   explicit OldMetaFilter(const FlushTracker& tracker) : tracker_(tracker) {}
 
-  // A newer meta record in memory is not enough: after a crash the tables have to end with one.
+  // Drops a meta record only if a newer one has been flushed. A newer one in memory is not enough, because after a
+  // crash the last record in the SST files must be a meta record.
   bool Filter(int, const rocksdb::Slice& name, const rocksdb::Slice&, std::string*, bool*) const override {
     if (name.size() != record_name_bytes) return false;
     const RecordId id = decode_name(view(name));

@@ -15,7 +15,7 @@ enum class OpenMode : std::uint8_t { read_write, read_only };
 
 struct OpenedDb {
   rocksdb::Status status;
-  std::unique_ptr<rocksdb::DB> db;  // null unless the status is ok
+  std::unique_ptr<rocksdb::DB> db;  // Null unless `status` is OK.
 };
 
 inline OpenedDb open_db(const rocksdb::Options& options, const std::string& directory, OpenMode mode) {

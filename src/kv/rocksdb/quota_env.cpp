@@ -17,12 +17,13 @@ using rocksdb::IODebugContext;
 using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 
-// A status keeps the error's text, and not its number.
+// Converts an EDQUOT error into NoSpace. It has to match on the message, because a RocksDB status keeps the text of an
+// errno but not its number.
 IOStatus quota_as_room(IOStatus status) {
   if (!status.IsIOError() || status.getState() == nullptr) return status;
   if (!std::string_view(status.getState()).ends_with(std::generic_category().message(EDQUOT))) return status;
   IOStatus no_room = IOStatus::NoSpace(status.getState());
-  no_room.SetRetryable(true);  // as after ENOSPC
+  no_room.SetRetryable(true);  // RocksDB also marks ENOSPC as retryable.
   return no_room;
 }
 
@@ -37,7 +38,7 @@ class QuotaFile final : public rocksdb::FSWritableFileOwnerWrapper {
                   IODebugContext* debug) override {
     return quota_as_room(target()->Append(data, options, checksum, debug));
   }
-  // A file system that allocates late reports it in one of these.
+  // A file system with delayed allocation reports EDQUOT only when the file is synced or closed.
   IOStatus RangeSync(std::uint64_t offset, std::uint64_t bytes, const IOOptions& options,
                      IODebugContext* debug) override {
     return quota_as_room(target()->RangeSync(offset, bytes, options, debug));
@@ -77,7 +78,7 @@ class QuotaFileSystem final : public rocksdb::FileSystemWrapper {
 }  // namespace
 
 rocksdb::Env* quota_env() {
-  // Never destroyed, as RocksDB's own is not: its threads may outlive main().
+  // Like RocksDB's default Env, this one is never destroyed, because RocksDB's threads may outlive main().
   static rocksdb::Env* const env = rocksdb::NewCompositeEnv(std::make_shared<QuotaFileSystem>()).release();
   return env;
 }

@@ -1,5 +1,6 @@
-// The machine's files as RocksDB sees them, with one change: a quota that is used up (EDQUOT) is a disk without room.
-// RocksDB waits for room only after ENOSPC, and gives up after every other error. Any thread; lives as long as the process.
+// quota_env() returns RocksDB's default environment with one change: it reports an exceeded disk quota (EDQUOT) as a
+// full disk. RocksDB waits for free space only after ENOSPC, and gives up after every other error. Any thread may use
+// the environment, and it lives as long as the process.
 #pragma once
 
 #include <rocksdb/env.h>

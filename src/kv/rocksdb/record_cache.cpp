@@ -11,9 +11,10 @@ namespace {
 constexpr std::size_t segments_min = 16;
 constexpr std::size_t segment_bytes_max = 1UL << 20;
 constexpr std::size_t records_per_segment_min = 4;
-// Bounds the number of records. The table never shrinks, and must not take the room of the records for good.
+// The cache holds at most one record per this many bytes of its size limit. The hash table never shrinks, so without
+// this bound it could permanently take the memory that is meant for records.
 constexpr std::size_t bytes_per_record_min = 256;
-// A larger table would hold up its readers for too long when it grows.
+// The limit on the number of cached records. Rehashing a larger table would block readers for too long.
 constexpr std::size_t records_max = 1UL << 20;
 
 }  // namespace
@@ -45,7 +46,7 @@ bool RecordCache::contains(std::span<const RecordId> ids) const {
 
 void RecordCache::prefetch(std::span<const RecordId> ids) const {
   constexpr std::uint32_t line_bytes = 64;
-  constexpr std::uint32_t bytes_max = 384;  // the processor fetches the rest of a longer copy by itself
+  constexpr std::uint32_t bytes_max = 384;  // The CPU prefetches the rest of a longer record by itself during the copy.
   const std::scoped_lock lock(mutex_);
   for (const RecordId id : ids) {
     const auto known = places_.find(id);
@@ -73,7 +74,7 @@ void RecordCache::append(RecordId id, std::string_view bytes, bool is_awaited) {
     segments_.push_back({std::shared_ptr<char[]>(new char[segment_bytes_])});
   }
   Segment& segment = segments_.back();
-  // Other threads may read the segment meanwhile, but only its earlier bytes.
+  // Other threads may read this segment during the copy, but only the bytes before `used_bytes`.
   std::ranges::copy(bytes, segment.bytes.get() + segment.used_bytes);
   places_.emplace(
       id, Place{first_segment_ + static_cast<std::uint32_t>(segments_.size() - 1),
@@ -98,7 +99,8 @@ void RecordCache::drop_oldest() {
 }
 
 std::size_t RecordCache::size_bytes() const {
-  const std::size_t lists_bytes = places_.size() * 2 * sizeof(RecordId);  // a vector may be half empty
+  // The factor 2 allows for half-empty id vectors.
+  const std::size_t lists_bytes = places_.size() * 2 * sizeof(RecordId);
   return segments_.size() * segment_bytes_ + places_.bucket_count() * (sizeof(Places::value_type) + 1) + lists_bytes;
 }
 

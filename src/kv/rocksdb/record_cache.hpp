@@ -1,9 +1,11 @@
-// RecordCache: the bytes of records that were read lately. A record never changes, so nothing here gets out of date. The
-// records lie one behind the other in large segments, and the oldest segment goes first: a list that is read again is
-// copied from consecutive memory, and the allocator has nothing to do for a record. Owned by CachedRecords; any thread.
+// RecordCache caches the bytes of recently read records. A record never changes, so no cache entry becomes stale.
+// Records are appended to large segments, and the oldest segment is evicted first. A range that is read again is
+// therefore copied from contiguous memory, and no record needs an allocation of its own. CachedRecords owns the cache,
+// and any thread may call it.
 //
-// A record may be awaited: it will be read once, when its key is written next. If most of the oldest segment has been read,
-// its awaited records move to the newest one. So the current values of busy keys stay, in whatever order the writes come.
+// A record can be marked as awaited, which means that it will be read once, when its key is next written. When the
+// oldest segment is evicted and at most half of its bytes are still awaited, its awaited records move to the newest
+// segment. This keeps the current values of frequently written keys cached, in whatever order the writes arrive.
 #pragma once
 
 #include <atomic>
@@ -24,22 +26,25 @@ namespace whitewater::kv {
 
 class RecordCache {
  public:
-  // Zero: it keeps nothing.
+  // If `bytes_max` is zero, the cache stores nothing.
   explicit RecordCache(std::size_t bytes_max);
 
-  // Sets `found[i]` to the record `ids[i]`, or to nothing. The bytes stay valid when the cache drops them.
+  // Sets `found[i]` to the bytes of the record `ids[i]`, or to empty bytes if it is not cached. The bytes stay valid
+  // even after the cache evicts them.
   void find(std::span<const RecordId> ids, std::span<base::SharedBytes> found) const;
-  // Whether it holds all of them. Unlike find(), this does not count as the read that an awaited record waits for.
+  // Returns whether all these records are cached. Unlike find(), it does not clear their `is_awaited` flag, which
+  // protects a record from eviction until its first read.
   [[nodiscard]] bool contains(std::span<const RecordId> ids) const;
-  // The beginning of each record that it holds, into the processor's cache.
+  // Prefetches the first bytes of each of these records into the CPU cache, if the record is in this cache.
   void prefetch(std::span<const RecordId> ids) const;
-  // Leaves out a record that would push out many others. Its own size makes the cost of finding it small.
+  // Caches a record, unless it is so large that it would evict many others. For a large record, the look-up in RocksDB
+  // is only a small part of the cost of reading it.
   void add(RecordId id, std::string_view bytes, bool is_awaited = false);
 
-  // A lower limit takes effect with the next add().
+  // Sets the size limit. A lower limit takes effect with the next add().
   void set_bytes_max(std::size_t bytes) { bytes_max_ = bytes; }
   [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
-  // With what it takes to find them.
+  // Returns the memory that the cache uses, including its hash table.
   [[nodiscard]] std::size_t held_bytes() const;
 
  private:
@@ -50,10 +55,13 @@ class RecordCache {
     std::vector<RecordId> ids{};
   };
   struct Place {
-    std::uint32_t segment;  // counts on from first_segment_, and may wrap around
+    // The segment's sequence number, which may wrap around. Subtracting `first_segment_` gives its index in
+    // `segments_`.
+    std::uint32_t segment;
     std::uint32_t offset_bytes;
     std::uint32_t size_bytes;
-    mutable bool is_awaited;  // until it is found
+    // Whether a read of this record is still expected. find() clears the flag.
+    mutable bool is_awaited;
   };
   struct Hash {
     std::size_t operator()(RecordId id) const { return static_cast<std::size_t>(id.main) * 1'000'003 + id.sub; }
@@ -69,7 +77,7 @@ class RecordCache {
   mutable std::mutex mutex_;
   std::deque<Segment> segments_;
   std::uint32_t first_segment_ = 0;
-  Places places_;  // its order reaches no output
+  Places places_;  // The location of each cached record. The map's iteration order never affects any output.
 };
 
 }  // namespace whitewater::kv

@@ -39,7 +39,8 @@ StoreMeta check_everything(rocksdb::DB& db) {
   const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));
   RecordId last;
   const StoreIndexes indexes;
-  std::optional<Revision> table_end;  // of the name before this one, if that was a meta record's
+  // If the previous key was a meta record, which marks the end of an SST file, this is its revision.
+  std::optional<Revision> table_end;
   for (records->SeekToFirst(); records->Valid(); records->Next()) {
     if (records->key().size() != record_name_bytes) throw Damage("it holds a malformed name");
     const RecordId id = decode_name(view(records->key()));

@@ -1,10 +1,10 @@
-// Records and the meta record as RocksDB holds them: their names as its keys, the search for the meta record, and the
-// check of a whole store. Functions without state, called on the store's thread. Does not write, and does not encode
-// (record.hpp).
+// These functions map record ids to RocksDB keys, find the meta record, and verify a whole store. They have no state
+// and are called on the store's thread. They do not write, and the encoding is in record.hpp.
 //
-// One column family. The meta record is named (current revision, record_sub_meta) and so sorts behind every record it
-// speaks of. Each write group erases the meta record before it, except the one that ends a large table. So the next table
-// does not overlap that one, and both move down the levels without being rewritten. Only the last meta record counts.
+// The store uses one column family. The key of the meta record is (current revision, record_sub_meta), so it sorts
+// after every record that it covers. Each write group erases the previous meta record, unless that record is the last
+// key of a large SST file. The next file then does not overlap the large one, so both move down the levels without
+// being rewritten. Only the last meta record is valid.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -28,19 +28,21 @@ inline constexpr std::size_t open_readahead_bytes = 2UL << 20;
 
 [[nodiscard]] inline RecordId meta_id(const StoreMeta& meta) { return {meta.current, record_sub_meta}; }
 
-// For every iterator. One of RocksDB 7.8 that looks for range deletions loses the error of a table that it cannot begin to
-// read: it leaves out the rest of that level, and reports success. A store has no range deletions.
+// Returns the options that every iterator must use. They work around a bug in RocksDB 7.8: an iterator that looks for
+// range deletions loses the error of an SST file that it cannot open. It skips the rest of that level and reports
+// success. The store never uses range deletions, so they can be ignored.
 [[nodiscard]] inline rocksdb::ReadOptions scan_options() {
   rocksdb::ReadOptions options;
   options.ignore_range_deletions = true;
   return options;
 }
 
-// The newest name is the meta record's; an empty database is a new store. Throws Damage (rocksdb/errors.hpp).
+// Reads the meta record, which has the highest key in the database. Returns nullopt if the database is empty, which
+// means that the store is new. Throws Damage (rocksdb/errors.hpp) if the record is missing or invalid.
 [[nodiscard]] std::optional<StoreMeta> read_meta(rocksdb::DB& db);
 
-// Reads every record. An older meta record marks the end of a table, so a gap in the history behind it is a missing
-// table. Throws Damage.
+// Reads and checks every record, and returns the meta record. Throws Damage if the store is not intact. An outdated
+// meta record marks the end of an SST file, so a gap in the history after it means that a file is missing.
 [[nodiscard]] StoreMeta check_everything(rocksdb::DB& db);
 
 }  // namespace whitewater::kv

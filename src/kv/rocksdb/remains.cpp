@@ -27,9 +27,10 @@ using TableIds = std::map<std::uint64_t, std::string>;
 
 struct LiveTable {
   TableFile file;
-  RecordId first;  // of its puts and erases
+  RecordId first;  // The lowest record id that the file puts or deletes.
   RecordId last;
-  // Another file may lie in its place. A database that opened the table earlier would read that one's blocks unawares.
+  // True if the file on disk may not be the SST file that the manifest lists. A database that opened the original file
+  // earlier would read the other file's blocks without noticing.
   bool is_doubtful = false;
 };
 
@@ -80,7 +81,8 @@ class RocksdbRemains final : public Remains {
     return options;
   }
 
-  // What the iterator shows before it fails is right: it has had the next name of every table.
+  // Reads records with a normal RocksDB iterator until it fails. Everything that it returns before the failure is
+  // correct, because it had read the next key of every SST file at that point.
   void read_merged(PieceBuilder& piece) const {
     rocksdb::ReadOptions options = read_options();
     options.fill_cache = false;
@@ -88,13 +90,14 @@ class RocksdbRemains final : public Remains {
     for (records->Seek(seek_name(name_after(piece.position()))); records->Valid(); records->Next()) {
       if (records->key().size() != record_name_bytes) continue;
       const RecordId id = decode_name(view(records->key()));
-      if (id <= piece.position()) return;  // beyond the highest revision
+      if (id <= piece.position()) return;  // The id has overflowed past the highest revision.
       if (id.sub != record_sub_meta && !piece.add(id, view(records->value()))) return;
     }
     if (records->status().ok()) piece.skip_to(end_of_records);
   }
 
-  // Goes on as far as the same tables hold the names, and all of them can be read.
+  // Advances `piece` by listing the keys of each SST file separately. One call goes only as far as the same set of
+  // files covers the keys and all of those files are readable.
   void read_by_tables(PieceBuilder& piece, RecordId upto, std::size_t bytes_max) const {
     const RecordId after = piece.position();
     const RecordId next = name_after(after);
@@ -132,24 +135,25 @@ class RocksdbRemains final : public Remains {
   void add_confirmed(PieceBuilder& piece, std::span<const RecordId> names) const {
     const rocksdb::ReadOptions options = read_options();
     for (const RecordId id : names) {
-      if (id <= piece.position()) continue;  // two tables have it
+      if (id <= piece.position()) continue;  // Skip an id that two SST files both listed.
       rocksdb::PinnableSlice bytes;
       const rocksdb::Status status = db_->Get(options, db_->DefaultColumnFamily(), seek_name(id), &bytes);
-      if (status.IsNotFound()) continue;  // it is erased
+      if (status.IsNotFound()) continue;  // The record has been deleted.
       if (!status.ok()) return piece.end_with_hole(id);
       if (!piece.add(id, view(bytes))) return;
     }
   }
 
   std::shared_ptr<rocksdb::DB> db_;
-  std::shared_ptr<rocksdb::ManagedSnapshot> snapshot_;  // null: the database is read-only
+  std::shared_ptr<rocksdb::ManagedSnapshot> snapshot_;  // Null if the database was opened read-only.
   StoreMeta meta_;
   FindTables find_tables_;
   mutable std::mutex mutex_;
-  mutable std::optional<std::vector<LiveTable>> tables_;  // from the first read on
+  mutable std::optional<std::vector<LiveTable>> tables_;  // Filled by the first call of read().
 };
 
-// A table that INVENTORY does not know has to say that this store wrote it under its number.
+// Returns the expected unique id of each SST file. A file that is not in INVENTORY is trusted only if its own
+// properties show that this store wrote it under the same file number. Otherwise it gets an id that matches no file.
 TableIds proven_ids(const StoreFolder& folder, const std::string& directory,
                     const std::vector<rocksdb::LiveFileMetaData>& files) {
   TableIds ids = folder.inventory ? folder.inventory->ids : TableIds();
@@ -162,14 +166,15 @@ TableIds proven_ids(const StoreFolder& folder, const std::string& directory,
   return ids;
 }
 
-// The manifest knows the highest name, which is the newest meta record's. A search from the end would also have to read the
-// last block of every level.
+// Reads the newest meta record. Its key is the highest key in the database, which the manifest lists. Seeking to the
+// end instead would also have to read the last block of every level.
 std::optional<StoreMeta> newest_meta(rocksdb::DB& db, const std::vector<rocksdb::LiveFileMetaData>& files) {
   const std::string name = std::ranges::max(files, {}, &rocksdb::LiveFileMetaData::largestkey).largestkey;
   std::string bytes;
   const rocksdb::Status status = db.Get(rocksdb::ReadOptions(), name, &bytes);
   try {
-    // The founding of a restored store erases that record, and goes on at a lower revision.
+    // The record may be deleted, because bootstrapping a cluster from a restored store erases it and continues at a
+    // lower revision.
     if (status.IsNotFound()) return read_meta(db);
   } catch (const std::runtime_error&) {
     return std::nullopt;
@@ -189,7 +194,8 @@ std::unique_ptr<Remains> open_damaged(const RocksdbOptions& options) {
   std::vector<rocksdb::LiveFileMetaData> files;
   db->GetLiveFilesMetaData(&files);
   if (files.empty()) return nullptr;
-  // Only INVENTORY proves that the manifest has not lost its end. Without it, a table that is not listed may be a newer one.
+  // Only INVENTORY can prove that the manifest is not truncated. Without INVENTORY, an SST file that the manifest does
+  // not list may be a newer one.
   const auto is_listed = [&](std::uint64_t table) {
     return std::ranges::find(files, table, &rocksdb::LiveFileMetaData::file_number) != files.end();
   };
@@ -205,7 +211,8 @@ std::unique_ptr<Remains> open_damaged(const RocksdbOptions& options) {
 std::unique_ptr<Remains> remains_of_running(std::shared_ptr<rocksdb::DB> db,
                                             std::shared_ptr<rocksdb::ManagedSnapshot> snapshot, StoreMeta meta,
                                             std::function<TableIds()> table_ids) {
-  // The reader's thread waits for the last flush or compaction. Afterwards no record moves to another table.
+  // The thread that reads first waits here for the last flush or compaction. After that, no record moves to another SST
+  // file.
   auto find_tables = [table_ids = std::move(table_ids)](rocksdb::DB& of) {
     rocksdb::CancelAllBackgroundWork(&of, /*wait=*/true);
     return live_tables(of, table_ids());

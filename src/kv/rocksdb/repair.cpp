@@ -31,14 +31,15 @@ namespace {
 
 std::string trial_folder(const std::string& directory) { return directory + ".repair"; }
 
-// The same file under a second name, which costs no space; a copy where the file system has no such names.
+// Creates a hard link, which takes no disk space. It copies the file if the file system does not support hard links.
 void link_file(const std::string& from, const std::string& to) {
   std::error_code error;
   fs::create_hard_link(from, to, error);
   if (error) fs::copy_file(from, to);
 }
 
-// The number of the file that is proven to hold this table of the inventory. Throws Damage when there is none.
+// Returns the number of the file that provably contains the SST file `table` of the inventory. Throws Damage if there
+// is no such file.
 std::uint64_t find_table(std::uint64_t table, const StoreFolder& folder, const StoreInventory& inventory,
                          const std::string& directory) {
   const std::string name = table_name(table);
@@ -48,7 +49,8 @@ std::uint64_t find_table(std::uint64_t table, const StoreFolder& folder, const S
   if (!origin.status.ok()) throw Damage("a table cannot be read: " + name + ": " + origin.status.ToString());
   const auto id = inventory.ids.find(table);
   if (id == inventory.ids.end()) {
-    // A store gives each number to one table.
+    // Without an id, the store's identity and the file number are proof enough, because a store never reuses a file
+    // number.
     if (origin.store == folder.identity && origin.number == table) return table;
     throw Damage("nothing proves that this store has written the table " + name);
   }
@@ -59,7 +61,8 @@ std::uint64_t find_table(std::uint64_t table, const StoreFolder& folder, const S
   throw Damage("the file " + name + " is not the table that this store has written under that name");
 }
 
-// For a refusal. RocksDB's own words do not always name the table.
+// Returns the reason why the store cannot be repaired, for the error message. RocksDB's own messages do not always name
+// the SST file at fault.
 std::string obstacle_in(const StoreFolder& folder, const std::string& directory) {
   const StoreInventory inventory = folder.inventory.value_or(StoreInventory());
   try {
@@ -70,8 +73,8 @@ std::string obstacle_in(const StoreFolder& folder, const std::string& directory)
   return "no list of its tables is left that fits them";
 }
 
-// Fills `trial`, a new folder, with the store that `remedy` leads to, and says what was done. Throws Damage when that
-// is no whole state of the store.
+// Applies `remedy` to build a repaired store in the new directory `trial`, and returns a description of what it did.
+// Throws Damage if the result is not an intact state of the store.
 std::string try_remedy(const StoreRemedy& remedy, const StoreFolder& folder, const std::string& directory,
                        const std::string& trial) {
   if (remedy.kind == StoreRemedy::Kind::begin_anew) {
@@ -80,7 +83,7 @@ std::string try_remedy(const StoreRemedy& remedy, const StoreFolder& folder, con
   const bool has_manifest = remedy.kind == StoreRemedy::Kind::name_manifest;
   const std::set<std::uint64_t>& tables = has_manifest ? folder.tables : folder.inventory->tables;
   for (const std::uint64_t table : tables) {
-    // With a manifest, RocksDB compares the ids itself.
+    // If there is a manifest, RocksDB itself verifies the ids of the SST files, so find_table() is not needed.
     const std::uint64_t file = has_manifest ? table : find_table(table, folder, *folder.inventory, directory);
     link_file(directory + "/" + table_name(file), trial + "/" + table_name(table));
   }
@@ -97,7 +100,7 @@ std::string try_remedy(const StoreRemedy& remedy, const StoreFolder& folder, con
   }
   const auto [status, db] = open_db(options, trial, OpenMode::read_only);
   if (!status.ok()) tell_damage(status);
-  // RepairDB leaves out what it cannot read.
+  // RepairDB silently drops the SST files that it cannot read, so check that all of them are still there.
   if (!has_manifest && look_at(trial).tables != tables) throw Damage("a table cannot be read");
   const std::string upto = ". It holds everything up to log index " +
                            std::to_string(check_everything(*db).applied.value) +
@@ -131,8 +134,8 @@ std::string repair(const std::string& directory, std::string cause) {
     fs::create_directory(trial);
     try {
       const std::string done = try_remedy(remedy, folder, directory, trial);
-      // 1. The damaged folder steps aside. 2. The repaired one takes its name. A crash in between leaves no folder of
-      // that name, and the next start takes step 1 back.
+      // First rename the damaged directory away, then rename the repaired one into its place. After a crash between the
+      // two renames the store's directory is missing, and the next start undoes the first rename.
       (void)base::sync_directory(trial);
       fs::rename(directory, damaged_folder(directory));
       fs::rename(trial, directory);

@@ -1,23 +1,26 @@
-// Repair of a store whose files do not fit together: tries the remedies of store_files.hpp in a folder beside it, and
-// puts the first that gives a whole store in its place. Functions without state, called on the store's thread while the
-// store is closed. Does not remove the damaged folder: the backend does after its first write.
+// These functions repair a store whose files are inconsistent. They try the remedies from store_files.hpp in a sibling
+// directory, and replace the store with the first result that is intact. They have no state, and are called on the
+// store's thread while the store is closed. They do not remove the damaged directory; the backend does that after its
+// first write.
 //
-// A folder whose files do not fit together is repaired before it is opened, where the tables prove the result to be a
-// whole prefix of history; else it is refused and left as it is.
+// The repair happens before the store is opened, and only if the SST files prove that the result is a complete prefix
+// of the history. Otherwise the store is refused and left unchanged.
 #pragma once
 
 #include <string>
 
 namespace whitewater::kv {
 
-// Beside the store's folder, so that a crash at any moment leaves the damaged store or the repaired one whole.
+// Returns the path to which a repair moves the damaged store. It is next to `directory`, so that a crash at any moment
+// leaves either the damaged store or the repaired one complete.
 [[nodiscard]] std::string damaged_folder(const std::string& directory);
 
-// Undoes a repair that no write has followed, and one that a crash has cut off.
+// Moves the damaged store back in place if a crash interrupted its repair, or if the repaired store was never written
+// to.
 void take_back_repair(const std::string& directory);
 
-// Says what was damaged and what was done. The damaged folder stays until the store is written to: by then the server
-// has found that the log fits.
+// Repairs the store, and returns a message that describes the damage and the repair. The damaged directory is kept
+// until the first write to the store. By then the server has verified that the Raft log fits the repaired store.
 [[nodiscard]] std::string repair(const std::string& directory, std::string cause);
 
 }  // namespace whitewater::kv

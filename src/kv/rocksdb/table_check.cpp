@@ -60,7 +60,8 @@ bool says_nothing(const rocksdb::Status& status) { return status.IsIOError() && 
 
 std::optional<std::string> check_table(const TableFile& table, const MayRead& may_read) {
   rocksdb::Status status = verify_table(table, TableReader::Access::direct, may_read);
-  // Some file systems have no direct reads. A table is synced, so the page cache lets go of all of it.
+  // Some file systems do not support direct I/O, so retry with buffered reads after dropping the file from the page
+  // cache. An SST file is synced, so all of its pages can be dropped.
   if (says_nothing(status)) {
     const base::UniqueFd file(::open(table.path.c_str(), O_RDONLY | O_CLOEXEC));
     if (file.is_open()) (void)::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);

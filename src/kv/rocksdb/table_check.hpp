@@ -1,5 +1,6 @@
-// The scrub's check of one table. For any thread but the store's: it waits for the disk. It needs no open store, changes
-// nothing and tells the store nothing. Which tables there are, Store::tables() says.
+// The scrub uses this code to verify one SST file. It waits for the disk, so it may run on any thread except the
+// store's. It does not need an open store, modifies nothing, and does not report to the store. Store::tables() lists
+// the files to check.
 #pragma once
 
 #include <condition_variable>
@@ -13,14 +14,18 @@
 
 namespace whitewater::kv {
 
-// Reads the whole file from the disk, past the page cache, with less than a MiB of memory beside its index. Returns a
-// sentence if a checksum, the size or the id is wrong, or if the file is missing or cannot be read. That is damage only if
-// the store still has_table() afterwards. An error that says nothing about the file, such as a lack of descriptors, is no
-// finding. `may_read` is asked before each read, with its size; false ends the check without a finding.
+// Reads and verifies the whole SST file, bypassing the page cache. It needs less than 1 MiB of memory in addition to
+// the file's index. Returns a message if a checksum, the size or the id is wrong, or if the file is missing or
+// unreadable. The caller must treat this as damage only if Store::has_table() is still true for the file afterwards. An
+// error that is unrelated to the file, such as running out of file descriptors, is not reported.
+//
+// `may_read` is called with the size of each read before that read. If it returns false, the check stops and reports
+// nothing.
 [[nodiscard]] std::optional<std::string> check_table(const TableFile& table,
                                                      const std::function<bool(std::size_t)>& may_read = {});
 
-// The same in steps. RocksDB reads a table in one call, so that call waits on a thread of its own between them.
+// Runs check_table() in steps. RocksDB verifies an SST file in a single call, so that call runs on a separate thread,
+// which blocks between the steps.
 class TableCheck {
  public:
   struct Step {
@@ -30,13 +35,13 @@ class TableCheck {
   };
 
   explicit TableCheck(TableFile table) : table_(std::move(table)) {}
-  // Waits for one read at most.
+  // Cancels the check. It waits for at most one disk read.
   ~TableCheck();
   TableCheck(const TableCheck&) = delete;
   TableCheck& operator=(const TableCheck&) = delete;
 
   [[nodiscard]] const TableFile& table() const { return table_; }
-  // Reads on until it has used up `budget_bytes`.
+  // Continues the check until it has read `budget_bytes` or has finished.
   [[nodiscard]] Step step(std::uint64_t budget_bytes);
 
  private:
@@ -46,10 +51,10 @@ class TableCheck {
   TableFile table_;
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::uint64_t budget_bytes_ = 0;  // zero between the steps
+  std::uint64_t budget_bytes_ = 0;  // The number of bytes that the current step may read, or zero between steps.
   Step step_;
   bool is_given_up_ = false;
-  std::thread thread_;  // has the name and the priority of the one that takes the first step
+  std::thread thread_;  // Inherits its name and priority from the thread that first calls step().
 };
 
 }  // namespace whitewater::kv

@@ -42,7 +42,7 @@ rocksdb::Status compare_tables_with_manifest(const RocksdbOptions& options) {
   std::vector<rocksdb::LiveFileMetaData> tables;
   db->GetLiveFilesMetaData(&tables);
   for (const rocksdb::LiveFileMetaData& table : tables) {
-    // Without the bound, a search would walk over every erased record that follows.
+    // Without an upper bound, the seek would walk over all deleted records that follow this key.
     const std::string end = table.smallestkey + '\0';
     const rocksdb::Slice bound(end);
     rocksdb::ReadOptions first_name = scan_options();

@@ -1,6 +1,6 @@
-// Where a table comes from. Checksums prove that a table is whole, but not that it belongs where it lies: a peer's table
-// or an older one passes them, and RocksDB may fail an assertion on such a mixture. Functions without state; RocksDB's
-// threads call them too. Changes no table.
+// These functions determine which store wrote an SST file. Checksums prove that a file is intact, but not that it
+// belongs where it is. A peer's file or an older file passes them too, and RocksDB may fail an assertion on such a mix
+// of files. The functions have no state and modify no SST file. RocksDB's threads call them too.
 #pragma once
 
 #include <rocksdb/metadata.h>
@@ -14,21 +14,22 @@
 
 namespace whitewater::kv {
 
-// What RocksDB has written into a table when it made it.
+// The identifying properties that RocksDB wrote into an SST file when it created the file.
 struct TableOrigin {
-  rocksdb::Status status;    // unless it is ok, the rest is empty
-  std::string id;            // no other table of any store has it
-  std::string store;         // what the file IDENTITY held then
-  std::uint64_t number = 0;  // in its name then
+  rocksdb::Status status;    // If this is not OK, the other fields are empty.
+  std::string id;            // The file's id, which is unique across all stores.
+  std::string store;         // The contents of the store's IDENTITY file when the SST file was created.
+  std::uint64_t number = 0;  // The number in the file's name when it was created.
 };
 [[nodiscard]] TableOrigin origin_of(const std::string& directory, std::uint64_t table);
 
-// A table that the manifest lists, with its id if `ids` has one for its number.
+// Builds a TableFile for an SST file that the manifest lists. It includes the file's unique id if `ids` has one for the
+// file's number.
 [[nodiscard]] TableFile table_file(const std::string& directory, const rocksdb::LiveFileMetaData& listed,
                                    const std::map<std::uint64_t, std::string>& ids);
 
-// Has RocksDB compare every table with the id in its manifest. By itself it compares a table only when it first reads it,
-// and by then it has written to the folder.
+// Opens the store read-only and makes RocksDB compare the id of every SST file with the id in the manifest. Normally
+// RocksDB checks a file only when it first reads it, and by then it has already written to the directory.
 [[nodiscard]] rocksdb::Status compare_tables_with_manifest(const RocksdbOptions& options);
 
 }  // namespace whitewater::kv

@@ -9,7 +9,9 @@
 namespace whitewater::kv {
 namespace {
 
-constexpr std::size_t verify_readahead_bytes = 64UL << 10;  // a write of the log may have to wait for it
+// The readahead for verifying an SST file. It is small because a write of the Raft log may have to wait for such a
+// read.
+constexpr std::size_t verify_readahead_bytes = 64UL << 10;
 
 rocksdb::Options reader_options(TableReader::Access access, rocksdb::Env* env) {
   rocksdb::BlockBasedTableOptions table;

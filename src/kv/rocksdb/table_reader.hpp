@@ -1,5 +1,5 @@
-// TableReader: one table of a store by itself, without the database and without a cache. It opens only the table that it
-// was asked for: size and id have to fit. Owned by one check or one read, on any thread. Changes nothing.
+// TableReader reads a single SST file of a store, without the database and without a cache. It opens the file only if
+// its size and unique id are the expected ones. One check or one read owns it, on any thread. It modifies nothing.
 #pragma once
 
 #include <rocksdb/env.h>
@@ -16,15 +16,16 @@ class TableReader {
  public:
   enum class Access : std::uint8_t { cached, direct };
 
-  // A table without an id is taken for any table of its size. `env` outlives the reader.
+  // If `table.id` is empty, any SST file of the expected size is accepted. `env` must outlive the reader.
   explicit TableReader(const TableFile& table, Access access = Access::cached,
                        rocksdb::Env* env = rocksdb::Env::Default());
 
-  // Unless it is ok, nothing else may be called.
+  // Returns the result of opening the file. If it is not OK, no other method may be called.
   [[nodiscard]] const rocksdb::Status& status() const { return status_; }
-  // Reads every block.
+  // Reads every block of the file and verifies its checksum.
   [[nodiscard]] rocksdb::Status verify();
-  // It shows the puts that the same table does not erase. The reader outlives it.
+  // Returns an iterator over the puts in this file that the same file does not delete. The reader must outlive the
+  // iterator.
   [[nodiscard]] std::unique_ptr<rocksdb::Iterator> iterate(const rocksdb::ReadOptions& options);
 
  private:

@@ -20,13 +20,15 @@
 namespace whitewater::kv {
 namespace {
 
-// With less room than this the space of erased records is freed at once, not when RocksDB gets to it. The log stops
-// growing at 128 MiB, and a member refuses its clients' writes at 64 MiB (log/volume.hpp).
+// With less free disk space than this, the space of deleted records is reclaimed immediately and not whenever RocksDB
+// gets to it. For comparison, the Raft log stops growing at 128 MiB of free space, and a member refuses client writes
+// at 64 MiB (log/volume.hpp).
 constexpr std::uint64_t room_short_bytes = 256UL << 20;
 constexpr double filter_bits_per_record = 8;
 
-// An erase frees no space until compactions have brought it down to the record that it erases. While room is short,
-// every table with erases is compacted further, and so are the tables that result.
+// While disk space is low, this collector marks every SST file that contains deletions for compaction, including the
+// files that those compactions produce. A deletion frees no space until compactions have moved it down to the level of
+// the record that it deletes.
 class EraseCollector final : public rocksdb::TablePropertiesCollector {
  public:
   explicit EraseCollector(const std::string& directory) : directory_(directory) {}
@@ -61,39 +63,47 @@ rocksdb::Options common_options(const RocksdbOptions& options) {
   rocksdb::Options out;
   out.env = quota_env();
   out.max_manifest_file_size = 4UL << 20;
-  // On a full volume, a file that takes space ahead would use up what a start has set aside (log/volume.hpp).
+  // Do not preallocate files. On a full volume, preallocation would use up the space that was set aside at startup
+  // (log/volume.hpp).
   out.allow_fallocate = false;
-  out.stats_dump_period_sec = 0;  // no timer thread of its own
+  out.stats_dump_period_sec = 0;  // Disable the periodic statistics, which would run on RocksDB's timer thread.
   out.stats_persist_period_sec = 0;
   out.skip_stats_update_on_db_open = true;
-  out.avoid_flush_during_shutdown = true;  // the backend flushes before it closes, unless its files are to stand still
+  // The backend flushes explicitly before it closes, except when the files must stay unchanged.
+  out.avoid_flush_during_shutdown = true;
   out.max_open_files = options.open_files_max;
   out.table_cache_numshardbits = 2;
 
-  out.max_background_jobs = 2;  // one flush, one compaction
+  out.max_background_jobs = 2;  // One job is for flushes and the other is for compactions.
   out.max_subcompactions = 1;
   out.rate_limiter = std::make_shared<EvenRateLimiter>(options.background_bytes_per_second);
-  // Each step goes to the disk at once. Otherwise the write-back would come in one burst, at the final fsync.
+  // Send each rate-limited chunk to the disk immediately. Otherwise the write-back would come in one burst, at the
+  // final fsync.
   out.bytes_per_sync = out.writable_file_max_buffer_size = EvenRateLimiter::step_bytes;
 
   out.write_buffer_size = options.write_buffer_bytes;
   out.max_write_buffer_number = options.write_buffers_max;
-  out.allow_concurrent_memtable_write =
-      false;  // one writer; also lets ascending inserts start where the last one ended
+  out.allow_concurrent_memtable_write = false;
   out.enable_write_thread_adaptive_yield = false;
-  // Files are mostly disjoint, so that many in level 0 cost reads little; the write path is not to be slowed for them.
+  // Concurrent memtable writes are disabled above because there is only one writer. Disabling them also lets each
+  // ascending insert start where the last one ended.
+  //
+  // Allow many files in level 0 before writes are slowed down. The files rarely overlap, so having many of them costs
+  // reads little.
   out.level0_slowdown_writes_trigger = 40;
   out.level0_stop_writes_trigger = 60;
-  // A compaction writes its result before it deletes what went into it, and the disk may have no more room than the
-  // reserve of 64 MiB (log/volume.hpp). Four tables of level 0 with all of level 1, or one table with what it overlaps
-  // in the next level, stay below that.
+  // Keep compactions small. A compaction writes its output before it deletes its input, and the disk may have only the
+  // reserve of 64 MiB free (log/volume.hpp). With these sizes, a compaction stays below that, whether it merges four
+  // files of level 0 with all of level 1, or one file with the files that it overlaps in the next level.
   out.target_file_size_base = 8UL << 20;
   out.max_bytes_for_level_base = 16UL << 20;
-  out.level_compaction_dynamic_level_bytes = false;  // RocksDB 8.4 and later would size the levels by themselves
+  // Keep the level sizes fixed. By default, RocksDB 8.4 and later would choose them dynamically.
+  out.level_compaction_dynamic_level_bytes = false;
   out.max_compaction_bytes = 32UL << 20;
   out.table_properties_collector_factories.push_back(std::make_shared<EraseCollectorFactory>(options.directory));
-  out.periodic_compaction_seconds = 0;  // with a compaction filter RocksDB would rewrite every table once a month
-  // The same in all levels, or a table would be rewritten on its way down.
+  // Disable periodic compactions. With a compaction filter installed, RocksDB would rewrite every file once a month.
+  out.periodic_compaction_seconds = 0;
+  // Use the same compression in all levels. Otherwise a file would be rewritten when it moves down a level.
   const auto supported = rocksdb::GetSupportedCompressions();
   const bool has_lz4 = std::ranges::find(supported, rocksdb::kLZ4Compression) != supported.end();
   out.compression = has_lz4 ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
@@ -101,8 +111,8 @@ rocksdb::Options common_options(const RocksdbOptions& options) {
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = rocksdb::NewLRUCache(options.block_cache_bytes, 2);
   table.block_size = 8UL << 10;
-  // A table with erases overlaps older ones, and a read would search each. The lowest tables need no filter, because every
-  // record asked for exists.
+  // Use Bloom filters, because an SST file with deletions overlaps older files and a read would have to search each of
+  // them. The files in the lowest level need no filter, because every record that is looked up exists.
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(filter_bits_per_record));
   out.optimize_filters_for_hits = true;
   table.format_version = 5;

@@ -1,6 +1,7 @@
-// How RocksDB is set up: buffers, levels, compression, background work, and what changes while the disk has little
-// room. make_options() is called on the store's thread when a store is opened or repaired; RocksDB's threads run what
-// it sets up. Does not open anything; what a user of the store may choose is RocksdbOptions (rocksdb/backend.hpp).
+// This file configures RocksDB: its buffers, levels, compression and background work, and its behavior when disk space
+// is low. make_options() is called on the store's thread when a store is opened or repaired. The callbacks that it
+// installs run on RocksDB's threads. Nothing here opens a database. The settings that callers can choose are in
+// RocksdbOptions (rocksdb/backend.hpp).
 #pragma once
 
 #include <rocksdb/options.h>
@@ -12,10 +13,12 @@ namespace whitewater::kv {
 struct RocksdbOptions;
 
 [[nodiscard]] rocksdb::Options make_options(const RocksdbOptions& options);
-// For a read-only look at a damaged folder: it opens without some tables, and not even its file LOG is written.
+// Returns the options for opening a damaged store read-only. With them the store opens even if some SST files are
+// missing, and nothing is written, not even RocksDB's LOG file.
 [[nodiscard]] rocksdb::Options make_salvage_options(const RocksdbOptions& options);
 
-// Whether the disk that holds `directory` has so little room that erases are to free their space at once.
+// Returns whether the disk that holds `directory` is so low on space that the space of deleted records should be
+// reclaimed immediately.
 [[nodiscard]] bool is_room_short(const std::string& directory);
 
 }  // namespace whitewater::kv

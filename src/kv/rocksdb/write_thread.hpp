@@ -1,5 +1,5 @@
-// WriteThread: runs one write at a time while the store's thread goes on: a group into RocksDB's write buffer, or a
-// part of the index's image. Called on the store's thread.
+// WriteThread runs one write at a time in the background, while the store's thread continues. A write either inserts a
+// batch into RocksDB's memtable or saves a part of the index image. Its methods are called on the store's thread.
 #pragma once
 
 #include <condition_variable>
@@ -11,13 +11,13 @@ namespace whitewater::kv {
 
 class WriteThread {
  public:
-  // `name` is what `top -H` shows.
+  // `name` is the thread's name, as `top -H` shows it.
   explicit WriteThread(const char* name);
   ~WriteThread();
   WriteThread(const WriteThread&) = delete;
   WriteThread& operator=(const WriteThread&) = delete;
 
-  // The task before it has ended.
+  // Starts `task` on the thread. The previous task must have finished.
   [[nodiscard]] std::future<void> begin(std::packaged_task<void()> task);
 
  private:
