@@ -65,7 +65,7 @@ struct Writes {
 
 Refusal collect_writes(const std::vector<RequestOp>& ops, Writes& out);
 
-// Adds the keys that the nested transaction `txn` may write to `out`. Both of its branches may put the same key,
+// Adds to `out` the keys that the nested transaction `txn` may write. Both of its branches may put the same key,
 // because only one of them runs. Returns duplicate_key if either branch puts a key that `out` already has as put or
 // deleted.
 Refusal collect_nested(const TxnRequest& txn, Writes& out) {
@@ -89,7 +89,7 @@ Refusal collect_nested(const TxnRequest& txn, Writes& out) {
   return std::nullopt;
 }
 
-// Collects the keys that `ops` write into `out`, and checks for duplicate keys in the same order as etcd:
+// Adds to `out` the keys that `ops` write, and checks for duplicate keys in the same order as etcd:
 // 1. It collects the deletions of this level.
 // 2. It checks each nested transaction against those deletions and against the earlier nested transactions.
 // 3. It checks the puts of this level against everything collected.

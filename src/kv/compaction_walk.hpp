@@ -40,8 +40,8 @@ class CompactionWalk {
   static constexpr Revision period_revisions = 1024;
 
   // The obsolete records of `period_revisions` consecutive revisions. The records of each key are in ascending order,
-  // so a crash during erasing leaves no gap in a key's history. As long as every record is the first of its revision,
-  // each is stored as one bit in `firsts`.
+  // so a crash during erasing leaves no gap in a key's history. As long as all records have sub-revision 0, each is
+  // stored as one bit in `firsts`.
   struct Period {
     std::bitset<period_revisions> firsts;
     std::vector<RecordId> ids;  // The explicit list of records. Once it is non-empty, `firsts` is no longer used.

@@ -1,8 +1,8 @@
-// StoreDamage is thrown when data that was written to a store cannot be read back or is inconsistent. The code that
-// finds the damage first records it for Store::failure(), and then throws, on any thread. A member that has peers
-// catches the exception and repairs the store. A single member continues with what it can still read. If the exception
-// is not caught, the process exits with the code `corrupt`. A failed write, or a lack of memory or file descriptors,
-// does not count as damage.
+// StoreDamage is thrown when data that was written to a store cannot be read back or is inconsistent. It may be thrown
+// on any thread, and Store::failure() reports the damage by the time the exception leaves the store. A member that has
+// peers catches the exception and repairs the store. A single member continues with what it can still read. If the
+// exception is not caught, the process exits with the code `corrupt`. A failed write, or a lack of memory or file
+// descriptors, does not count as damage.
 #pragma once
 
 #include <string>

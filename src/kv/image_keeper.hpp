@@ -40,9 +40,9 @@ class ImageKeeper {
  private:
   struct Image {
     ImagePoint point;
-    // The amount that the store had written since it was opened when it was at `point`, in scan_units.
+    // The store's count of written data (in scan_units) at the moment when this image was started.
     std::uint64_t written = 0;
-    // The amount of records after `point` that the store read when it was opened, in scan_units.
+    // The cost (in scan_units) of the records newer than this image that the store had to read when it was opened.
     std::uint64_t replayed = 0;
   };
   struct Draft {

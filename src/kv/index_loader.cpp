@@ -49,8 +49,8 @@ LoadedIndexes scan(const Backend& backend, const StoreMeta& meta) {
   return loaded;
 }
 
-// Removes the records that the compaction at `compacted` has erased from `keys`. This is needed if the backend finished
-// that compaction after the index image was written.
+// Drops from `keys` the records that the compaction at `compacted` has erased in the backend. This is needed if that
+// compaction finished after the index image was written.
 void forget_erased(KeyIndex& keys, Revision compacted) {
   keys.kept_tombstones().forget_below(compacted);
   std::string cursor;
