@@ -50,7 +50,8 @@ std::string etcd_name_of(const OptionRow& row) {
   return is_same ? flag_of(row) : std::string(row.environment);
 }
 
-// Null if `word` is no option. One such as "listen" or "peers" is plain English, unless it is the text's subject.
+// Returns the option that `word` refers to, or null if there is none. A bare word such as "listen" or "peers" could be
+// plain English, so it counts as an option only if it is the subject of the message, as in "listen: ...".
 const OptionRow* option_named(std::string_view word, bool is_subject) {
   const bool is_flag = word.starts_with("--");
   if (!is_flag && !is_subject && word.find('_') == std::string_view::npos) return nullptr;
@@ -99,7 +100,7 @@ std::string in_etcd_terms(std::string_view text) {
       continue;
     }
     out.append(etcd_name_of(*row)).append(word.substr(name.size()));
-    // As in "--advertise (WHITEWATER_ADVERTISE)".
+    // Drop the environment variable that follows a flag in parentheses, as in "--advertise (WHITEWATER_ADVERTISE)".
     const std::string variable = " (" + std::string(row->environment) + ")";
     if (text.starts_with(variable)) text.remove_prefix(variable.size());
   }

@@ -1,4 +1,5 @@
-// The option auth_token, as etcd writes it: "simple", or "jwt" and its settings. Pure; reads no key.
+// Parses the auth_token option, which has etcd's syntax: "simple", or "jwt" followed by its settings. The parser does
+// no I/O and does not read the key files.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +18,7 @@ struct AuthToken {
   std::int64_t ttl_seconds = 300;
 };
 
-// The error says what is wrong.
+// Parses the value of the auth_token option. On failure, returns a message that explains what is wrong.
 [[nodiscard]] boost::system::result<AuthToken, std::string> parse_auth_token(std::string_view text);
 
 }  // namespace whitewater::options

@@ -21,7 +21,8 @@
 namespace whitewater::options {
 namespace {
 
-constexpr std::uint64_t majority_of_one_pair = 2;  // a majority of two is two, so one failure stops the cluster
+// A cluster of two members needs both for a majority, so a single failure stops it.
+constexpr std::uint64_t majority_of_one_pair = 2;
 
 bool is_given(const LoadedOptions& loaded, std::string_view name) {
   const auto source = loaded.sources.find(name);
@@ -58,10 +59,11 @@ void check_addresses(const Options& options, std::vector<std::string>& errors) {
   }
 }
 
-// "name=host:port" each, no name twice, this member among them.
+// Checks that each entry of `peers` has the form "name=host:port", that no name or address appears twice, and that a
+// static list includes this member.
 void check_peers(const Options& options, std::vector<std::string>& errors) {
   std::set<std::string, std::less<>> names;
-  std::map<std::string, std::string> owners;  // of the addresses
+  std::map<std::string, std::string> owners;  // Maps each address to the name of the peer that has it.
   for (const auto& peer : options.peers) {
     const auto equals = peer.find('=');
     const bool is_pair = equals != std::string::npos && equals > 0;
@@ -105,7 +107,8 @@ void check_label(const std::string& option, const std::string& value, std::vecto
   errors.push_back(option + ": \"" + value + "\" is not a DNS label (at most 63 letters, digits, '-' and '_')");
 }
 
-// "service", "service.namespace", or a whole name that may end with the root's dot.
+// Returns whether `text` is a DNS name: "service", "service.namespace", or a fully qualified name with an optional
+// trailing dot.
 bool is_dns_name(std::string_view text) {
   if (text.ends_with('.')) text.remove_suffix(1);
   while (true) {
@@ -124,7 +127,8 @@ void check_dns_name(const Options& options, std::vector<std::string>& errors) {
     errors.push_back("peers_dns_name: \"" + options.peers_dns_name +
                      "\" is not one DNS name, as HOST or HOST:PORT. Addresses and lists belong in --peers");
   }
-  // No name or number singles out a founder here, so only the count keeps new members from founding several clusters.
+  // With dns-name discovery, no name or ordinal identifies an initial member. Only the expected member count prevents
+  // new members from bootstrapping several clusters.
   if (options.bootstrap_single) {
     errors.emplace_back(
         "bootstrap_single: with peers_dns_name every new member could found a cluster of its own. "
@@ -219,9 +223,10 @@ void check_bootstrap(LoadedOptions& loaded) {
 
 void check_times(const LoadedOptions& loaded, std::vector<std::string>& errors) {
   const Options& options = loaded.options;
-  // A follower must be able to miss one heartbeat without asking for an election.
+  // A follower must be able to miss one heartbeat without starting an election.
   if (options.heartbeat_interval_ms * 2 >= options.election_timeout_ms) {
-    // An election timeout that was not given is too short only if the request timeout holds it down.
+    // A derived election timeout can be too short only because request_timeout_ms caps it, so the error then blames
+    // that option.
     const std::string limit = is_given(loaded, "election_timeout_ms") ? "election_timeout_ms" : "request_timeout_ms";
     errors.push_back("heartbeat_interval_ms: " + std::to_string(options.heartbeat_interval_ms) +
                      " must be less than half of " + limit + " (" + std::to_string(options.election_timeout_ms) + ")");
@@ -233,12 +238,14 @@ void check_times(const LoadedOptions& loaded, std::vector<std::string>& errors) 
   }
 }
 
-// A time that was not given follows those that were. The election timeout leaves its default only where that does not
-// fit: lease reads need the same one on all members, those of an earlier version too.
+// Adjusts the timeouts and intervals that were not set to fit those that were. The election timeout keeps its default
+// whenever that fits, because lease reads need the same value on all members, including members that run an earlier
+// version.
 void derive_times(LoadedOptions& loaded) {
   constexpr std::uint64_t heartbeats_per_election = 10;
   constexpr std::uint64_t election_timeout_ms_max = 60'000;
-  constexpr std::uint64_t request_work_ms = 5000;  // for queues and disks, beside two elections; etcd's rule
+  // As in etcd, a request gets this much time for queueing and disk I/O, plus two election timeouts.
+  constexpr std::uint64_t request_work_ms = 5000;
   Options& options = loaded.options;
   const auto derive = [&](std::string_view name, std::uint64_t& option, std::uint64_t value) {
     if (is_given(loaded, name) || option == value) return false;
@@ -266,14 +273,15 @@ void derive_times(LoadedOptions& loaded) {
   }
   derive("request_timeout_ms", options.request_timeout_ms,
          std::max(options.request_timeout_ms, request_work_ms + 2 * election));
-  // Where a leader may be silent for this long, a disk or a member that is silent for less has not failed.
+  // A leader may be silent for a whole election timeout, so a disk or member that is silent for less time must not
+  // count as failed.
   derive("disk_stall_ms", options.disk_stall_ms, std::max(options.disk_stall_ms, election));
   derive("replace_after_ms", options.replace_after_ms, std::max(options.replace_after_ms, 2 * election));
 }
 
 void check_sizes(const Options& options, std::vector<std::string>& errors) {
-  constexpr std::uint64_t segments_min = 2;    // one is written while the other is released
-  constexpr std::uint64_t block_bytes = 4096;  // the log's unit of writing
+  constexpr std::uint64_t segments_min = 2;    // The log needs one segment to write to while it releases another.
+  constexpr std::uint64_t block_bytes = 4096;  // The log is written in blocks of this size.
   if (options.log_segment_bytes % block_bytes != 0) {
     errors.push_back("log_segment_bytes: " + std::to_string(options.log_segment_bytes) + " is not a multiple of 4KiB");
   }
@@ -371,7 +379,7 @@ std::string reason_of_method(const Options& options) {
 
 namespace {
 
-// Empty if it is not set.
+// Returns the value of an environment variable, or an empty string if it is not set.
 std::string variable_of(const OptionInputs& inputs, const char* name) {
   const auto variable = inputs.environment.find(name);
   return variable == inputs.environment.end() ? std::string() : variable->second;
@@ -385,8 +393,8 @@ std::string dev_data_dir(const OptionInputs& inputs) {
   return home.starts_with('/') ? home + "/.local/state/" + folder : "whitewater-dev";
 }
 
-// A developer's shell may have POD_IP, SERVICE_NAME and the like for other programs. They must not open this member
-// to the network, or lead it to a cluster.
+// Sets the defaults for --dev, and ignores POD_IP and the discovery variables such as SERVICE_NAME. A developer's shell
+// may set those for other programs, and they must not expose this member to the network or make it join a cluster.
 void derive_dev_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
   Options& options = loaded.options;
   const auto derive = [&](std::string_view name, auto& option, auto value) {
@@ -406,7 +414,8 @@ void derive_dev_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
   derive("bootstrap_single", options.bootstrap_single, true);
 }
 
-// The API server's address, from the variables that every pod gets. An IPv6 address comes without brackets.
+// Returns the host:port of the Kubernetes API server, from the environment variables that every pod gets. Kubernetes
+// gives an IPv6 address without brackets, so they are added here.
 std::string in_cluster_api(const OptionInputs& inputs) {
   const std::string host = variable_of(inputs, "KUBERNETES_SERVICE_HOST");
   if (host.empty()) return {};

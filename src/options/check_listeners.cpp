@@ -9,7 +9,8 @@
 namespace whitewater::options {
 namespace {
 
-// Whether one socket would take the connections of both. "[::]" means every address, 0.0.0.0 every IPv4 address.
+// Returns whether two listen addresses conflict, because a socket bound to one would also accept the other's
+// connections. "[::]" covers every address, and 0.0.0.0 covers every IPv4 address.
 bool overlap(const base::HostPort& a, const base::HostPort& b) {
   if (a.port != b.port || a.port == 0) return false;
   const auto covers = [](const std::string& any, const std::string& other) {
@@ -18,7 +19,8 @@ bool overlap(const base::HostPort& a, const base::HostPort& b) {
   return a.host == b.host || covers(a.host, b.host) || covers(b.host, a.host);
 }
 
-// With port 0 the kernel chooses one. A socket file has none.
+// Returns the host and port of a listen URL, or nullopt if it is malformed. Port 0 lets the kernel choose a port. For a
+// Unix socket, the result holds the file's path and port 0.
 std::optional<base::HostPort> listen_place(const net::ListenUrl& url) {
   std::string text(url.place);
   if (url.is_file) return text.empty() ? std::nullopt : std::optional(base::HostPort{text, 0});
@@ -35,7 +37,7 @@ std::optional<base::HostPort> listen_place(const net::ListenUrl& url) {
 void complete_listen_addresses(Options& options) {
   const auto complete = [](std::string& address) {
     const net::ListenUrl url = net::split_listen_url(address);
-    // ":8090", but not "::1".
+    // Match an address without a host, such as ":8090", but not an IPv6 literal such as "::1".
     if (!url.is_file && url.place.rfind(':') == 0) address.insert(address.size() - url.place.size(), "[::]");
   };
   complete(options.listen);

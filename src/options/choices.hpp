@@ -1,4 +1,5 @@
-// The words for the options that are a choice. Used by the table, the loader and the help; pure.
+// The names of the values of the enum options, as users write them. The option table, the loader and the help text use
+// them. This file does no I/O.
 #pragma once
 
 #include <optional>
@@ -61,7 +62,8 @@ inline const ChoiceNames<base::LogLevel>& choice_names() {
   return names;
 }
 
-// Ignores case: "INFO" is info.
+// Returns the enum value named `text`, or nullopt if there is none. The comparison ignores case, so "INFO" matches
+// info.
 template <class Enum>
 [[nodiscard]] std::optional<Enum> choice_of(std::string_view text) {
   const std::string word = folded(text);

@@ -1,5 +1,6 @@
-// Parses a command line with CLI11 so that no flag swallows the next one. CLI11 alone reads `--zone=` as `--zone`, and
-// takes any next argument for a value: with an unset variable, a script would lose the flag behind it. Pure.
+// Parses a command line with CLI11, but prevents a flag from consuming the next flag as its value. On its own, CLI11
+// treats `--zone=` as `--zone` and takes whatever argument follows as the value. A script with an unset variable would
+// then lose its next flag. This file does no I/O.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -10,7 +11,7 @@
 
 namespace whitewater::options {
 
-// The option of this name in a command or in the commands above it; null if there is none.
+// Returns the option called `name` in `command` or one of its parent commands, or null if there is none.
 [[nodiscard]] inline const CLI::Option* find_option(const CLI::App* command, const std::string& name) {
   for (; command != nullptr; command = command->get_parent()) {
     if (const CLI::Option* option = command->get_option_no_throw(name)) return option;
@@ -18,7 +19,8 @@ namespace whitewater::options {
   return nullptr;
 }
 
-// `--name=` is the empty value. Throws CLI::ParseError, also for a separate value that begins with "--".
+// Parses `arguments` into `app`, and treats `--name=` as an empty value. Throws CLI::ParseError for an invalid command
+// line, which includes a value that is a separate argument and begins with "--".
 inline void parse_command_line(CLI::App& app, std::span<const std::string> arguments) {
   std::vector<std::string> line;
   const CLI::App* command = &app;
@@ -48,7 +50,7 @@ inline void parse_command_line(CLI::App& app, std::span<const std::string> argum
     }
   }
   line.insert(line.end(), next, arguments.end());
-  std::ranges::reverse(line);  // CLI11 takes them from the back
+  std::ranges::reverse(line);  // CLI11 expects the arguments in reverse order.
   app.parse(line);
 }
 

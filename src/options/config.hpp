@@ -1,6 +1,6 @@
-// From the process to Options and back to the user: gathers arguments, environment, host name and file for
-// load_options, and prints what `whitewater config` shows. Runs once at start, before the reactor exists. Holds no rule
-// about an option.
+// Connects the option loader to the process. It gathers the arguments, environment, host name and options file for
+// load_options(), and prints the output of `whitewater config`. It runs once at startup, before the reactor exists, and
+// contains no rules about individual options.
 #pragma once
 
 #include <string>
@@ -10,15 +10,18 @@
 
 namespace whitewater::options {
 
-// `arguments` are those after the subcommand.
+// Collects the inputs of load_options() from this process. `arguments` are the command-line arguments after the
+// subcommand.
 [[nodiscard]] OptionInputs gather_option_inputs(std::vector<std::string> arguments);
 
-// Every option with its effective value and where it came from: aligned text, or a JSON object of {value, source} by
-// name. The bootstrap token is shown as set or not set, never its text.
+// These functions format every option with its effective value and the source of that value, either as aligned text or
+// as a JSON object that maps each name to {value, source}. They show only whether the bootstrap token is set, never its
+// text.
 [[nodiscard]] std::string config_as_text(const LoadedOptions& loaded);
 [[nodiscard]] std::string config_as_json(const LoadedOptions& loaded);
 
-// `whitewater config [--output text|json] [options of serve]`: prints, returns the exit code.
+// Runs `whitewater config [--output text|json] [options of serve]`, which prints the effective options. Returns the
+// exit code.
 int run_config_command(std::vector<std::string> arguments);
 
 }  // namespace whitewater::options

@@ -10,7 +10,7 @@
 namespace whitewater::options {
 namespace {
 
-// A pipe or a terminal, which cannot be read twice.
+// Returns whether `path` is a special file, such as a pipe or a terminal, which cannot be read twice.
 bool is_stream(const std::string& path) {
   std::error_code error;
   return std::filesystem::is_other(path, error);
@@ -49,7 +49,8 @@ void ConfigWatch::reload(base::FileText text) {
   }
   sink_.info("options", "SIGHUP: reading the options file again", {{"file", path_}});
   found_ = std::move(text);
-  // Whoever asks is told again what is wrong, and what waits.
+  // Forget what was already logged, so that an explicit reload again logs the errors and the options that need a
+  // restart.
   problem_.clear();
   waiting_for_restart_.clear();
   take_found();
@@ -91,7 +92,7 @@ void ConfigWatch::take(const LoadedOptions& loaded) {
     changes.push_back(std::string(row.name) + "=" + value);
   }
   if (!changes.empty()) {
-    // Logged before the change takes effect, because the new level may hide this line.
+    // Log the change before it takes effect, because a new log level may suppress this message.
     sink_.info("options", "changed while running: " + join_list(changes, ", "), {{"file", path_}});
     for (const auto& observer : observers_) observer(options_);
   }

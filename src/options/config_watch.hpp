@@ -1,6 +1,7 @@
-// ConfigWatch: the options of a running member. Looks at the options file every second, as a mounted ConfigMap may
-// change at any time, and takes over what can change while the member runs (OptionChange::live). Everything else waits
-// for the next start, and a file that cannot be used changes nothing. Owned by main(); the replica's thread.
+// ConfigWatch holds the options of a running member. The options file is checked every second, because a mounted
+// ConfigMap can change at any time. Changes to options marked OptionChange::live take effect immediately, and all
+// others wait for the next start. An invalid or unreadable file changes nothing. main() owns the object, and it runs on
+// the replica's thread.
 #pragma once
 
 #include <functional>
@@ -14,27 +15,30 @@ namespace whitewater::options {
 
 class ConfigWatch {
  public:
-  // `loaded` is what load_options(inputs) gave, without errors. `sink` outlives the watch.
+  // `loaded` must be the result of load_options(inputs) and must contain no errors. `sink` must outlive this object.
   ConfigWatch(OptionInputs inputs, LoadedOptions loaded, base::LogSink& sink);
 
-  // The options in force.
+  // Returns the options that are currently in effect.
   [[nodiscard]] const Options& options() const { return options_; }
-  // False when there is no options file, or one that cannot be read twice, such as a pipe.
+  // Returns false if there is no options file, or if the file cannot be read a second time, as with a pipe.
   [[nodiscard]] bool is_reloadable() const { return is_reloadable_; }
   [[nodiscard]] const std::string& path() const { return path_; }
 
-  // For the two below. Any thread: it waits for a second if the file's mount hangs.
+  // Reads the options file, for look() or reload(). It may be called on any thread, and blocks for a second if the
+  // file's mount hangs.
   [[nodiscard]] base::FileText read() const;
-  // A change counts when two reads in a row find it, because an editor may still be writing.
+  // Handles the result of a periodic read of the options file. A change is applied only after two consecutive reads
+  // return the same text, because an editor may still be writing the file.
   void look(base::FileText text);
-  // On request: takes the file as it is now, and logs the outcome even if nothing has changed.
+  // Handles an explicit reload request (SIGHUP). Applies `text` immediately, and logs the outcome even if nothing has
+  // changed.
   void reload(base::FileText text);
-  // Called with the options in force after a live one has changed.
+  // Registers a callback that receives the current options whenever an option has changed at runtime.
   void on_change(std::function<void(const Options&)> observer) { observers_.push_back(std::move(observer)); }
 
-  // Why the next start would fail with the present file; empty: it would not.
+  // Returns why the next start would fail with the current options file, or an empty string if the file is valid.
   [[nodiscard]] const std::string& problem() const { return problem_; }
-  // Names of the options that the file gives another value than the one in force.
+  // Returns the names of the options that have changed in the file but take effect only after a restart.
   [[nodiscard]] const std::vector<std::string>& waiting_for_restart() const { return waiting_for_restart_; }
 
  private:
@@ -45,9 +49,11 @@ class ConfigWatch {
   std::string path_;
   Options options_;
   base::LogSink& sink_;
-  std::vector<std::string> warnings_;  // that were logged
-  bool is_reloadable_;                 // as at the start: a file that is gone since is a problem
-  OptionInputs::FileText found_;       // as the last look() found it
+  std::vector<std::string> warnings_;  // The warnings that have already been logged.
+  // Whether the options file can be read again. This is decided at startup, so a file that disappears later is reported
+  // as a problem.
+  bool is_reloadable_;
+  OptionInputs::FileText found_;  // The file's content at the last look() or reload().
   OptionInputs::FileText taken_;
   std::vector<std::function<void(const Options&)>> observers_;
   std::string problem_;

@@ -14,7 +14,8 @@
 namespace whitewater::options {
 namespace {
 
-// A group without a limit says "max" or -1, or for memory in version 1 almost 2^63.
+// Returns up to two leading numbers from a cgroup file. A cgroup without a limit reports "max" or -1, which yields no
+// number. For memory, cgroup v1 reports almost 2^63 instead.
 std::vector<std::uint64_t> read_numbers(const std::string& path) {
   std::ifstream file(path);
   std::vector<std::uint64_t> numbers;
@@ -22,7 +23,8 @@ std::vector<std::uint64_t> read_numbers(const std::string& path) {
   return numbers;
 }
 
-// "4:cpu,memory:/path": whether the group has this controller.
+// Returns whether the comma-separated list `controllers` contains `name`. The list is the middle field of a line in
+// /proc/self/cgroup, such as "4:cpu,memory:/path".
 bool has_controller(std::string_view controllers, std::string_view name) {
   while (true) {
     const std::size_t comma = controllers.find(',');
@@ -32,9 +34,9 @@ bool has_controller(std::string_view controllers, std::string_view name) {
   }
 }
 
-// The folders of this process's groups and their parents that may limit it by this controller. Inside a container the
-// path may be the one that the host sees, and its folders do not exist here; then the container's own group is the root
-// of the mount.
+// Returns the directories of this process's cgroups and their parents, any of which may set a limit for `controller`.
+// Inside a container, /proc may show the host's cgroup path, whose directories do not exist here. The container's own
+// cgroup is then the root of the mount.
 std::vector<std::string> group_folders(const std::string& root, const std::string& controller) {
   std::vector<std::string> folders;
   std::ifstream groups(root + "/proc/self/cgroup");
@@ -64,7 +66,8 @@ std::uint64_t machine_memory() {
 std::uint64_t machine_cores() {
   cpu_set_t allowed;
   if (::sched_getaffinity(0, sizeof allowed, &allowed) == 0) return CPU_COUNT(&allowed);
-  return std::max(::sysconf(_SC_NPROCESSORS_ONLN), 1L);  // more cores than the set holds
+  // sched_getaffinity() fails if the machine has more cores than cpu_set_t can hold.
+  return std::max(::sysconf(_SC_NPROCESSORS_ONLN), 1L);
 }
 
 }  // namespace

@@ -18,7 +18,8 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   MemoryBudget budget;
   budget.recent_changes_bytes = part(64, 32 * mib);
   budget.watch_response_bytes = std::min(memory / 32 * 3, 64 * mib);
-  // Requests and answers come in floods, and are copied on their way. So they may borrow less than connections.
+  // Requests and responses arrive in bursts and are copied in transit, so they may borrow less from the pool than
+  // connections may.
   budget.bodies = {.guaranteed_bytes = part(32, 256 * mib), .pool_eighths = 4, .bytes_max = 1024 * mib};
   budget.answers = {.guaranteed_bytes = memory / 16, .pool_eighths = 4};
   budget.connections = {.guaranteed_bytes = memory / 16, .pool_eighths = 7};
@@ -33,14 +34,15 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   budget.overlay_bytes = part(64, 64 * mib);
   budget.write_buffer_bytes = part(128, 8 * mib);
   budget.write_buffers = 6;
-  // A large member needs less of a reserve than its eighth, and gives the rest to the cache.
+  // A member with much memory does not need a full eighth as its reserve, so the surplus goes to the store's cache.
   const bool is_large = memory >= 1024 * mib;
   const std::uint64_t spare_bytes = is_large ? part(16, 4096 * mib) : 0;
   const std::uint64_t cache_bytes = part(32, 8 * mib) + spare_bytes;
   budget.block_cache_bytes = std::min(cache_bytes / 4, 8 * mib);
   budget.record_cache_bytes = cache_bytes - budget.block_cache_bytes;
   budget.reserve_bytes = memory / (is_large ? 8 : 16) - spare_bytes;
-  // Pages that were given back have to be faulted in again, which a busy member does for each write buffer.
+  // A member with much memory keeps free pages longer. Pages that were returned to the system must be faulted in again,
+  // and a busy member would pay that cost for each write buffer.
   budget.free_memory_time = base::seconds(is_large ? 5 : 1);
   const std::uint64_t log_bytes = budget.proposals_bytes + budget.uncommitted_bytes + budget.entry_cache_bytes;
   const std::uint64_t store_bytes =
@@ -51,7 +53,8 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
 
 std::size_t pool_for_connections(const MemoryBudget& budget, std::size_t held_bytes) {
   const net::ShareTerms& terms = budget.connections;
-  const std::size_t share_bytes = held_bytes / 4 * 5;  // see net::ClientShare::has_spare_room
+  // Add a quarter, which is the headroom that net::ClientShare::has_spare_room() requires.
+  const std::size_t share_bytes = held_bytes / 4 * 5;
   return (share_bytes - std::min(share_bytes, terms.guaranteed_bytes)) / terms.pool_eighths * 8;
 }
 
@@ -60,7 +63,7 @@ MemoryDivision divide_memory(const MemoryBudget& budget, const MemoryDivision& b
   const std::size_t lent = budget.pool_bytes(index_used_bytes);
   const std::size_t kept = std::clamp(pool_for_connections(budget, modest_connections_bytes), budget.pool_bytes_min,
                                       std::max(before.kept_pool_bytes, lent));
-  // The index can pass its limit, because a member applies whatever the others have taken.
+  // The key index can exceed its limit, because a member must apply every write that the other members have accepted.
   const std::size_t free = budget.pool_bytes_min + budget.index_bytes - std::min(index_used_bytes, budget.index_bytes);
   return {.pool_bytes = std::clamp(kept, lent, free),
           .index_bytes_max = budget.index_bytes - (kept - budget.pool_bytes_min),
@@ -87,9 +90,9 @@ std::uint64_t fitting_connections(std::uint64_t memory_bytes, std::uint64_t open
 }
 
 std::uint64_t default_network_threads(std::uint64_t cores, std::uint64_t memory_bytes) {
-  // So many keep the replica's thread busy.
+  // This many network threads are enough to saturate the replica's thread.
   constexpr std::uint64_t threads_max = 8;
-  // A thread takes up to 3 MiB of the reserve.
+  // Allow one network thread per 256 MiB, because each thread uses up to 3 MiB of the memory reserve.
   constexpr std::uint64_t memory_bytes_per_thread = 256 * mib;
   if (cores <= 2) return 0;
   return std::min(

@@ -1,6 +1,6 @@
-// How a member divides the memory that it may use: what clients, the log, the store and the index of the keys may
-// each hold. The shares, the pool from which the clients borrow, and a reserve for the process add up to the memory.
-// Pure; any thread.
+// Divides a member's memory into shares for the clients, the log, the store and the key index. The shares, a pool from
+// which the clients' shares can borrow, and a reserve for the process add up to the total. The functions do no I/O and
+// may run on any thread.
 #pragma once
 
 #include <algorithm>
@@ -13,64 +13,75 @@
 
 namespace whitewater::options {
 
-// The smallest container that is supported. With less memory the shares are the same as with this much.
+// The smallest supported memory limit. A member with less memory gets the same shares as one with this amount.
 inline constexpr std::uint64_t memory_bytes_min = 128UL << 20;
 
 struct MemoryBudget {
-  net::ShareTerms bodies;                // requests that are being received or handled
-  net::ShareTerms answers;               // answers that are being made or sent
-  net::ShareTerms connections;           // clients' connections, streams and watches
-  net::ShareTerms events;                // older changes and previous values on their way to watchers
-  std::size_t pool_bytes_min = 0;        // for these four, while the index is full
-  std::size_t watch_response_bytes = 0;  // with previous values; a longer one comes in fragments
-  std::size_t recent_changes_bytes = 0;  // of the store, for all watches together
-  std::size_t proposals_bytes = 0;       // own clients' writes that wait for commit
-  std::size_t uncommitted_bytes = 0;     // of the log; on a follower, what its disk does not hold yet
-  std::size_t entry_cache_bytes = 0;     // of the log, for followers
-  std::size_t overlay_bytes = 0;         // applied and not yet in the store's backend
-  std::size_t write_buffer_bytes = 0;    // one of write_buffers
+  net::ShareTerms bodies;       // The share for requests that are being received or handled.
+  net::ShareTerms answers;      // The share for responses that are being built or sent.
+  net::ShareTerms connections;  // The share for client connections, streams and watches.
+  net::ShareTerms events;       // The share for historical events and previous values that are being sent to watchers.
+  // The minimum size of the pool from which the four client shares borrow. The pool has this size when the key index is
+  // full.
+  std::size_t pool_bytes_min = 0;
+  // The size limit of one watch response, including previous values. A larger response is split into fragments.
+  std::size_t watch_response_bytes = 0;
+  std::size_t recent_changes_bytes = 0;  // The memory for the store's recent changes, which all watches share.
+  std::size_t proposals_bytes = 0;       // The memory for writes of this member's clients that are waiting to commit.
+  // The memory for uncommitted log entries. On a follower, it limits the entries that are not on disk yet.
+  std::size_t uncommitted_bytes = 0;
+  std::size_t entry_cache_bytes = 0;  // The memory for caching log entries that followers may need.
+  std::size_t overlay_bytes = 0;  // The memory for changes that are applied but not yet written to the store's backend.
+  std::size_t write_buffer_bytes = 0;  // The size of each of the store's write buffers.
   int write_buffers = 0;
-  std::size_t block_cache_bytes = 0;  // of the store's files
+  std::size_t block_cache_bytes = 0;  // The size of the block cache for the store's files.
   std::size_t record_cache_bytes = 0;
-  std::size_t reserve_bytes = 0;       // the process itself, and what the allocator keeps
-  std::size_t index_bytes = 0;         // of the keys: all that is left
-  base::Duration free_memory_time{0};  // until the allocator has given free memory back to the system
+  std::size_t reserve_bytes = 0;       // The memory reserved for the process itself and for what the allocator retains.
+  std::size_t index_bytes = 0;         // The memory for the key index, which gets all that the other shares leave.
+  base::Duration free_memory_time{0};  // The delay before the allocator returns free memory to the system.
 
-  // The index lends most of what it does not use. The rest lets it grow until the clients have given memory back.
+  // Returns the size of the clients' pool, which includes three quarters of the memory that the key index does not use.
+  // The last quarter lets the index grow until the clients have released memory.
   [[nodiscard]] std::size_t pool_bytes(std::size_t index_used_bytes) const {
     return pool_bytes_min + (index_bytes - std::min(index_used_bytes, index_bytes)) / 4 * 3;
   }
 };
 
-// Every share is a part of `memory_bytes`. From 4 GiB on only the clients' shares, the reserve and the index
-// grow, because a busy member cannot use more of the others. 0: not known, treated as plenty.
+// Divides `memory_bytes` into shares. From 4 GiB upward, only the clients' shares, the reserve and the key index keep
+// growing, because even a busy member cannot use more of the others. A value of 0 means that the amount is unknown, and
+// is treated as plenty.
 [[nodiscard]] MemoryBudget share_memory(std::uint64_t memory_bytes);
 
-// How the index and the pool share their memory at one moment.
+// The current split of memory between the key index and the pool from which clients borrow.
 struct MemoryDivision {
   std::size_t pool_bytes = 0;
   std::size_t index_bytes_max = 0;
-  std::size_t kept_pool_bytes = 0;  // so much of the pool the index does not take back
+  std::size_t kept_pool_bytes = 0;  // The part of the clients' pool that a growing key index cannot reclaim.
 };
-// The pool with which connections that hold so much still have room to spare.
+// Returns how large the clients' pool must be so that connections that hold `held_bytes` still have room to spare.
 [[nodiscard]] std::size_t pool_for_connections(const MemoryBudget& budget, std::size_t held_bytes);
-// A growing index does not take back what modest connections need: it is full earlier instead. Connections get no more than the
-// index has lent already, so they alone never fill it.
+// Recomputes the split of memory between the key index and the clients' pool. `modest_connections_bytes` is the memory
+// held by connections that each use little. A growing index does not reclaim that memory, and reaches its limit earlier
+// instead. Connections keep no more than the index has already lent, so they alone can never make the index full.
 [[nodiscard]] MemoryDivision divide_memory(const MemoryBudget& budget, const MemoryDivision& before,
                                            std::size_t index_used_bytes, std::size_t modest_connections_bytes);
 
-// "request bodies 8MiB, answers 16MiB, ...": for the log.
+// Returns a summary of the budget for a log message, such as "request bodies 8MiB, answers 16MiB, ...".
 [[nodiscard]] std::string describe(const MemoryBudget& budget);
 
-// As many as the memory holds, and half of the files that may be open. 0: that number is not known.
+// Returns how many client connections fit into the memory, up to half of the open-file limit. Returns 0 if `open_files`
+// is 0, which means that the limit is unknown.
 [[nodiscard]] std::uint64_t fitting_connections(std::uint64_t memory_bytes, std::uint64_t open_files);
 
-// Half of the cores, because the replica's thread, the store's threads and the kernel need the others. None up to two cores.
+// Returns the default number of network threads. It is at most half of the cores, because the replica's thread, the
+// store's threads and the kernel need the rest. It is 0 with two cores or fewer.
 [[nodiscard]] std::uint64_t default_network_threads(std::uint64_t cores, std::uint64_t memory_bytes);
 
-// The largest max_request_bytes that any member has the memory for, and that fits an entry of any version.
+// The largest max_request_bytes that every member has enough memory for, and that fits into a log entry in every
+// version.
 inline constexpr std::uint64_t ordinary_request_bytes_max = (2UL << 20) - (64UL << 10);
-// For a larger one. The share of waiting writes then holds one such request, and half as much of others.
+// The memory that a member needs per byte of max_request_bytes, if that option exceeds ordinary_request_bytes_max. With
+// this factor, the share for pending writes holds one and a half requests of the maximum size.
 inline constexpr std::uint64_t memory_bytes_per_request_byte = 48;
 
 }  // namespace whitewater::options

@@ -1,5 +1,5 @@
-// How a member divides the files that it may have open. A store that cannot open a file ends the member, so connections must never
-// take the last ones. Pure.
+// Divides a member's open-file limit among its uses. The member exits if its store cannot open a file, so connections
+// must never take the last file descriptors. This file does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -9,13 +9,16 @@ namespace whitewater::options {
 
 struct FileBudget {
   std::uint64_t client_connections = 0;
-  std::uint64_t silent_connections = 0;  // those that have not shown their protocol yet
-  std::uint64_t store_files = 0;         // of each store; there are two while a snapshot is installed
-  // Accepting slows down at this descriptor. It bounds what no count covers, such as refused connections that are being closed.
+  std::uint64_t silent_connections = 0;  // The limit on connections whose protocol has not been detected yet.
+  // The limit on open files for each store. There are two stores while a snapshot is being installed.
+  std::uint64_t store_files = 0;
+  // The file descriptor number from which the listener accepts connections more slowly. This bounds the descriptors
+  // that no other limit covers, such as those of rejected connections that are being closed.
   std::uint64_t last_descriptor = 0;
 };
 
-// The rest is for the log's segments, the members' connections, probes, and the event loops.
+// Divides the open-file limit among client connections and the store. The remaining descriptors are for log segments,
+// peer connections, probes and the event loops.
 [[nodiscard]] constexpr FileBudget share_open_files(std::uint64_t open_files) {
   const std::uint64_t kept = std::min<std::uint64_t>(open_files / 8 * 3, 1024);
   return {.client_connections = open_files - kept,

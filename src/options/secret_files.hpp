@@ -1,5 +1,5 @@
-// The files of certificates, keys, secrets and passwords that options name, for members and for client commands. Reads
-// them, blocking; does not judge what they hold.
+// Reads the certificate, key, secret and password files that options refer to, for both members and client commands.
+// The reads block. The certificates and keys are not validated here.
 #pragma once
 
 #include <optional>
@@ -11,7 +11,7 @@
 
 namespace whitewater::options {
 
-// Paths, for the fields of net::TlsTexts.
+// The paths of the TLS files. Their contents go into the matching fields of net::TlsTexts.
 struct TlsFiles {
   std::string certificates{};
   std::string key{};
@@ -23,18 +23,19 @@ struct TlsFiles {
   [[nodiscard]] bool empty() const { return certificates.empty() && secrets.empty(); }
 };
 
-// The password in a file or on standard input: its one line, blanks included, in any encoding that editors save. Blank
-// lines may follow. Nothing if there is more.
+// Extracts a password from the content of a file or of standard input. The password is the first line, including any
+// spaces, in any encoding that editors commonly save. Returns nullopt if anything other than blank lines follows.
 [[nodiscard]] std::optional<std::string> password_in(std::string_view text);
 inline constexpr std::string_view one_line_rule = "it has more than one line; put the password alone into the first";
 
 class SecretReader {
  public:
-  // Each returns nothing for an empty path. An empty file is a problem: it must not switch a check off.
+  // These functions return an empty result for an empty path. An empty file is reported through problem(), because it
+  // must not silently disable a security check.
   [[nodiscard]] std::string read(const std::string& path);
   [[nodiscard]] net::TlsTexts read(const TlsFiles& files);
   [[nodiscard]] std::string read_password(const std::string& path);
-  // Of the first file that could not be read; empty: none.
+  // Returns the error of the first file that could not be read, or an empty string if all reads succeeded.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
  private:

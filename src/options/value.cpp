@@ -11,18 +11,21 @@
 namespace whitewater::options {
 namespace {
 
-// A suggestion with more edits than this would confuse more than help.
+// The largest edit distance at which a name is suggested for a typo. A more distant suggestion would confuse more than
+// help.
 constexpr std::size_t suggestion_edits_max = 4;
 
 std::size_t count_digits(std::string_view text) { return std::min(text.find_first_not_of("0123456789"), text.size()); }
 
-// A number as YAML, helm and spreadsheets write it: "1000", "1000.0", "1e+06". Its value is digits * 10^exponent.
+// A number in any notation that YAML, Helm or a spreadsheet may produce, such as "1000", "1000.0" or "1e+06". Its value
+// is digits * 10^exponent.
 struct Decimal {
   std::string digits;
   int exponent = 0;
 };
 
-// Takes the number from the front of `text`.
+// Parses the number at the start of `text` and removes it from `text`. Returns nullopt if `text` does not start with a
+// digit.
 std::optional<Decimal> take_decimal(std::string_view& text) {
   constexpr std::size_t exponent_digits_max = 3;
   const std::size_t whole = count_digits(text);
@@ -39,7 +42,7 @@ std::optional<Decimal> take_decimal(std::string_view& text) {
   const bool has_sign = text.size() > 1 && (text[1] == '+' || text[1] == '-');
   const std::string_view power = text.substr(has_sign ? 2 : 1);
   const std::size_t size = count_digits(power);
-  // too long for an exponent: the "e" begins an unknown unit
+  // If no digits or too many digits follow, the "e" is not an exponent but the start of an unknown unit.
   if (size == 0 || size > exponent_digits_max) return number;
   int exponent = 0;
   std::from_chars(power.data(), power.data() + size, exponent);
@@ -48,7 +51,7 @@ std::optional<Decimal> take_decimal(std::string_view& text) {
   return number;
 }
 
-// nullopt: the product is no whole number, or has more than 64 bits.
+// Returns `number` times `factor`, or nullopt if the product is not an integer or does not fit into 64 bits.
 std::optional<std::uint64_t> multiply(Decimal number, std::uint64_t factor) {
   while (number.digits.size() > 1 && number.digits.back() == '0') {
     number.digits.pop_back();
@@ -75,7 +78,7 @@ std::optional<std::uint64_t> multiply(Decimal number, std::uint64_t factor) {
 }
 
 struct Unit {
-  std::string_view name;  // lower case
+  std::string_view name;  // The unit's suffix, in lower case.
   std::uint64_t factor;
 };
 
@@ -91,7 +94,7 @@ std::optional<std::uint64_t> parse_with_unit(std::string_view text, const std::a
   return std::nullopt;
 }
 
-// Levenshtein's distance over two short names, case ignored, '-' and '_' equal.
+// Returns the Levenshtein distance between two short names. It ignores case and treats '-' and '_' as equal.
 std::size_t edit_distance(std::string_view a, std::string_view b) {
   const auto fold = [](char c) { return c == '-' ? '_' : base::lower(c); };
   std::vector<std::size_t> row(b.size() + 1);
@@ -134,8 +137,9 @@ std::optional<std::uint64_t> parse_amount(std::string_view text) {
   static constexpr std::array<Unit, 4> units{{{"", 1}, {"k", 1000}, {"m", 1'000'000}, {"g", 1'000'000'000}}};
   constexpr std::size_t group_digits = 3;
   text = base::trimmed(text);
-  if (text.ends_with('m')) return std::nullopt;  // a thousandth in Kubernetes, and a minute elsewhere
-  // Only before whole groups: "1,5" is a fraction in many countries.
+  // Reject a lower-case "m" as ambiguous, because it means a thousandth in Kubernetes and a minute elsewhere.
+  if (text.ends_with('m')) return std::nullopt;
+  // Accept a separator only before a group of exactly three digits, because "1,5" is a fraction in many countries.
   std::string digits(text.substr(0, count_digits(text)));
   const bool has_groups = !digits.empty() && digits.size() <= group_digits && digits.front() != '0';
   text.remove_prefix(digits.size());
@@ -243,12 +247,13 @@ std::string join_list(const std::vector<std::string>& parts, std::string_view se
 }
 
 std::optional<std::string> nearest_name(std::string_view name, const std::vector<std::string>& candidates) {
-  constexpr std::size_t name_bytes_max = 128;  // bounds the work for a hostile environment
+  constexpr std::size_t name_bytes_max = 128;  // This limit bounds the work that a maliciously long name can cause.
   if (name.size() > name_bytes_max) return std::nullopt;
   const std::string* best = nullptr;
   std::size_t best_edits = suggestion_edits_max + 1;
   for (const std::string& candidate : candidates) {
-    // A name that was cut short or has a tail is also a near miss: "--election-timeout" for "--election-timeout-ms".
+    // A name that is a substring of a candidate also counts as a near miss, such as "--election-timeout" for
+    // "--election-timeout-ms".
     const bool is_part = name.size() >= 4 && candidate.find(name) != std::string::npos;
     const std::size_t edits = is_part ? 1 : edit_distance(name, candidate);
     if (edits < best_edits) {
