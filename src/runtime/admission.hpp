@@ -1,5 +1,6 @@
-// Admission: where clients' writes, or their linearizable reads, wait while the replica has enough under way. They go on in
-// fair turns by their cost. Owned by the ReplicaLoop; the replica's thread. It does not call the replica.
+// Admission is the queue in which clients' writes, or their linearizable reads, wait while the replica has enough work
+// in flight. Requests leave it in fair order between clients, weighted by their cost. The ReplicaLoop owns it, and it
+// runs on the replica's thread. It never calls the replica.
 #pragma once
 
 #include <algorithm>
@@ -22,7 +23,7 @@ class Admission {
   struct Request {
     service::Waiter<Outcome>* waiter = nullptr;
     base::Instant accepted{};
-    std::string command{};  // of a write
+    std::string command{};  // The encoded command of a write. It is empty for a read.
   };
 
   Admission() = default;
@@ -34,19 +35,21 @@ class Admission {
 
   [[nodiscard]] bool is_empty() const { return arrivals_.empty(); }
   [[nodiscard]] std::size_t size() const { return count_; }
-  // A request need not wait while this cost is under way.
+  // Returns true if a new request can bypass the queue. `under_way` is the total cost of the requests in flight.
   [[nodiscard]] bool is_open(std::size_t under_way) const { return is_empty() && under_way < window_.size(); }
   [[nodiscard]] replica::AdmissionWindow& window() { return window_; }
-  // Some flow has many requests waiting. A crowd of clients with one request each is no flood.
+  // Returns true if some client (flow) has many requests waiting. Many clients with one request each do not count as a
+  // flood.
   [[nodiscard]] bool is_flooded() const {
     return count_ > flood_requests_min + flood_requests_per_flow * turns_.flow_count();
   }
-  // While it is_flooded(): for each request of a client, also one of the other kind.
+  // Must be called for every client request, read or write, while is_flooded() is true. A request from a client with
+  // nothing in this queue marks that client as low-volume, which narrows the admission window.
   void on_call(base::Flow flow, base::Instant now) {
     if (!turns_.has_flow(flow)) window_.on_modest_client(now);
   }
 
-  // Until it is taken, or its waiter is destroyed.
+  // Queues the request. It stays queued until take() or take_older() returns it, or until its waiter is destroyed.
   void add(base::Instant now, Request request) {
     service::Waiter<Outcome>& waiter = *request.waiter;
     auto queued = std::make_unique<Queued>(count_);
@@ -57,7 +60,8 @@ class Admission {
     waiter.set_queued(std::move(queued));
   }
 
-  // The request whose turn it is, if the window is open and the replica has room for so many bytes.
+  // Removes and returns the next request in fair order. Returns nullopt if the queue is empty, if the admission window
+  // is full, or if `has_room` rejects the request's size in bytes.
   template <class HasRoom>
   [[nodiscard]] std::optional<Request> take(base::Instant now, std::size_t under_way, HasRoom has_room) {
     auto* next = static_cast<Queued*>(turns_.front());
@@ -66,7 +70,8 @@ class Admission {
     const std::size_t cost = bytes + replica::AdmissionWindow::request_cost;
     const bool is_full = under_way >= window_.size();
     if (is_full) window_.on_full(now);
-    // A modest client need not wait for the end of a batch, or of a large write.
+    // A small request from a low-volume client may exceed a full window, so that it need not wait for a batch or a
+    // large write to finish.
     const bool overtakes = turns_.is_front_sparse() && bytes <= turn_cost &&
                            under_way < std::max(window_.size(), filled_to_) + sparse_cost_max;
     if ((is_full && !overtakes) || !has_room(bytes)) return std::nullopt;
@@ -75,7 +80,7 @@ class Admission {
     return release(*next);
   }
 
-  // The oldest request, if it has waited since then.
+  // Removes and returns the oldest request if it was queued at or before the time `than`.
   [[nodiscard]] std::optional<Request> take_older(base::Instant than) {
     if (is_empty() || arrivals_.front().since > than) return std::nullopt;
     return release(arrivals_.front());
@@ -102,7 +107,8 @@ class Admission {
   }
 
   replica::AdmissionWindow window_;
-  std::size_t filled_to_ = 0;  // by the last request that the window has let in
+  // The cost in flight right after the last request that was admitted while the window was not full.
+  std::size_t filled_to_ = 0;
   base::SharedCount count_;
   base::FairQueue turns_{turn_cost};
   boost::intrusive::list<Queued, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>

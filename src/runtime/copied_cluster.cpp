@@ -10,7 +10,8 @@
 namespace whitewater::runtime {
 namespace {
 
-// What follows the pod's name in an address; empty for an IP address and for a name of one label.
+// Returns the domain of an address, which is the part of the host name after the pod's name, with its leading dot.
+// Returns an empty string for an IP address or a single-label name.
 std::string domain_of(const std::string& address) {
   const auto place = base::parse_host_port(address, base::raft_port_default);
   if (!place || base::is_ip_literal(place->host)) return {};
@@ -62,7 +63,7 @@ core::Configuration CopiedCluster::configuration(const core::Configuration& orig
 }
 
 core::Entry CopiedCluster::entry(core::Entry original) const {
-  original.request = {};  // no client waits for it here
+  original.request = {};  // No client of the new cluster waits for this entry.
   if (original.type != core::EntryType::configuration) return original;
   const auto decoded = core::decode_configuration(original.payload.view());
   WW_ASSERT_MSG(decoded.has_value(), "a configuration entry of the own log does not decode");

@@ -14,14 +14,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// What is left to do stands in this file: a step, and who the member becomes. Earlier versions finish it too.
+// The file that records an unfinished conversion of copied data. It holds the next step and the new member and cluster
+// ids. Earlier versions can also finish a conversion from it.
 constexpr const char* plan_name = "renaming";
-constexpr const char* step_put_aside = "put-aside";  // the old log's segments go out of the way
-constexpr const char* step_move_in = "move-in";      // the new log's take their place
+constexpr const char* step_put_aside = "put-aside";  // In this step, the old log's segments are removed.
+constexpr const char* step_move_in = "move-in";      // In this step, the new log's segments are moved into place.
 constexpr std::size_t plan_bytes_max = 128;
 
 std::string new_log_dir(const log::DataDir& directory) { return directory.log_dir() + "/renamed"; }
-// Where earlier versions put the old segments.
+// Returns the directory into which earlier versions moved the old log's segments.
 std::string old_log_dir(const log::DataDir& directory) { return directory.log_dir() + "/original"; }
 
 void write_plan(const log::DataDir& directory, const char* step, base::NodeId node, base::ClusterId cluster) {
@@ -42,7 +43,7 @@ void prepare_renaming(const log::DataDir& directory, const CopiedState& state, c
   write_log_beside(directory, new_log_dir(directory), options, to.hard_state(state.hard_state), state.applied, entries,
                    sink);
   if (const auto configuration = core::decode_configuration(store.configuration())) {
-    // An earlier start that was cut short here may have renamed it already.
+    // An earlier start that was interrupted at this point may already have converted the store's configuration.
     const bool is_renamed = configuration->contains(to.node(state.log.node));
     if (!is_renamed) store.rename_configuration(core::encode(to.configuration(*configuration)));
   }
@@ -61,7 +62,8 @@ bool finish_renaming(log::DataDir& directory) {
   }
   move_log_in(directory, new_log_dir(directory));
   directory.become(base::NodeId(node), base::ClusterId(cluster));
-  // Before the plan goes, or a crash would leave this member waiting for entries of the old cluster.
+  // Forget the old cluster's members before removing the plan file. Otherwise a crash would leave this member waiting
+  // for entries of the old cluster.
   MemberNotes(directory.path()).forget_members();
   remove_whole(directory.path(), plan_name);
   fs::remove_all(new_log_dir(directory));

@@ -1,6 +1,7 @@
-// Makes the data directory of a copied member that of a member of another cluster (copied_cluster.hpp). The log is
-// written anew beside the old one, and the two are exchanged (log_rewrite.hpp). Before the server uses the directory; blocks for as long
-// as it takes to write the newest part of the log once more. A stop at any moment is made good by the next start.
+// Converts a copied data directory so that it belongs to a member of a new cluster (copied_cluster.hpp). A new log is
+// written next to the old one and then replaces it (log_rewrite.hpp). The conversion runs before the server uses the
+// directory, and blocks while it rewrites the newest part of the log. If the process stops at any point, the next start
+// recovers.
 #pragma once
 
 #include <deque>
@@ -13,19 +14,20 @@
 
 namespace whitewater::runtime {
 
-// What is to be renamed, as the start has found it.
+// The state that startup recovered from a copied data directory, still with the original cluster's ids.
 struct CopiedState {
-  log::LogOptions log;  // as the log of the original was opened
+  log::LogOptions log;  // The options with which the original log was opened.
   core::HardState hard_state;
-  core::TermRun applied;  // the newest entry that the store holds
+  core::TermRun applied;  // The index and term of the last entry applied to the store.
   const std::deque<core::Entry>& entries;
 };
 
-// Writes the renamed log, renames the configuration in the store and notes what is left to do. The old log is
-// untouched.
+// Writes a new log with the new cluster's ids, converts the configuration in the store, and records the remaining steps
+// in a file for finish_renaming(). The old log is not modified.
 void prepare_renaming(const log::DataDir& directory, const CopiedState& state, const CopiedCluster& to,
                       kv::Store& store, base::LogSink& sink);
-// Exchanges the logs and renames the member, with both closed. False when nothing was prepared.
+// Replaces the old log with the one from prepare_renaming(), and gives the data directory its new member and cluster
+// ids. Both logs must be closed. Returns false if nothing was prepared.
 bool finish_renaming(log::DataDir& directory);
 
 }  // namespace whitewater::runtime

@@ -1,9 +1,10 @@
-// The order of a rewrite:
-// 1. The new log is written and synced in `log/rewritten`. A start before step 2 deletes it.
-// 2. An empty file with the name of a segment that cannot exist commits the rewrite. Earlier versions see a gap in the
-//    numbers and refuse, so none can use a part of either log, or add to the old one.
-// 3. The old segments are deleted, and the empty file is renamed to say so.
-// 4. The new segments are moved in, and the empty file is deleted.
+// A log rewrite has these steps:
+// 1. The new log is written and synced in `log/rewritten`. A restart before step 2 deletes it.
+// 2. An empty marker file, named like a segment with an impossibly high number, commits the rewrite. Earlier versions
+//    see a gap in the segment numbers and refuse to start, so they cannot use part of either log or append to the old
+//    one.
+// 3. The old segments are deleted, and the marker file is renamed to record that.
+// 4. The new segments are moved into place, and the marker file is deleted.
 #include "runtime/log_rewrite.hpp"
 
 #include <fcntl.h>
@@ -45,7 +46,8 @@ void remove_folder(const std::string& folder) {
   if (error) fail_rewrite("cannot remove", folder, error.value());
 }
 
-// Large entries may leave half of each segment unused. One segment stays free, and the store keeps its reserve.
+// Returns whether the volume may lack the space for a new log with `entries`. Their size counts twice, because large
+// entries may leave half of each segment unused. One segment and the store's reserve must also stay free.
 bool is_short_of_space(const std::string& dir, std::uint32_t segment_bytes, const std::deque<core::Entry>& entries) {
   std::uint64_t bytes = 0;
   for (const core::Entry& entry : entries) bytes += log::record_bytes(entry);
@@ -53,7 +55,8 @@ bool is_short_of_space(const std::string& dir, std::uint32_t segment_bytes, cons
   return volume.free_bytes < 2 * bytes + 2ULL * segment_bytes + volume.reserve_bytes;
 }
 
-// A deleted file could have held the end of the log, for all that the next start knows. So its header stays.
+// Frees space by truncating the given segment files to their headers. The files are not deleted, because the next start
+// would have to assume that a missing file held the end of the log.
 void cut_spare_files(const std::string& dir, const std::vector<log::Slot>& slots) {
   for (const log::Slot slot : slots) {
     const std::string path = segment_in(dir, slot);
@@ -88,7 +91,7 @@ void write_log_beside(const log::DataDir& directory, const std::string& folder, 
     log::write_new_log(options, hard_state, base, entries);
   } catch (const base::FatalError& error) {
     std::error_code ignored;
-    std::filesystem::remove_all(folder, ignored);  // it may have filled the volume
+    std::filesystem::remove_all(folder, ignored);  // The partial log may have filled the volume.
     if (is_short && error.code() != base::ExitCode::usage) throw NoRoomForLog(error);
     throw;
   }
@@ -126,7 +129,7 @@ bool finish_log_rewrite(const log::DataDir& directory) {
   const std::string dir = directory.log_dir();
   const auto found = log::list_segments(dir);
   const bool is_committed = found.contains(removing_mark) || found.contains(moving_mark);
-  // The mark that was found may not be durable yet.
+  // The marker file that was found may not be durable yet, so sync it before acting on it.
   if (is_committed) sync_directory(dir);
   if (found.contains(removing_mark)) {
     remove_old_log(directory);

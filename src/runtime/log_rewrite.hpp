@@ -1,6 +1,7 @@
-// Puts a new log in the place of a closed one, which may be damaged or missing. The new log is written into a folder
-// inside the old one's, because that may be a volume of its own; then the files are exchanged. After a kill at any point
-// the next start finds the old log or the new one. Any thread; blocks until all is durable, and throws FatalError.
+// Replaces a closed Raft log, which may be damaged or missing, with a new one. The new log is written into a
+// subdirectory of the log directory, because that directory may be a separate volume, and then the files are swapped.
+// If the process is killed at any point, the next start finds either the old log or the new one. The functions may run
+// on any thread, block until everything is durable, and throw FatalError.
 #pragma once
 
 #include <deque>
@@ -12,21 +13,24 @@
 
 namespace whitewater::runtime {
 
-// The new log could not be written on a volume that was short of space. The old log is still in its place.
+// Thrown if writing the new log failed on a volume that was short of space. The old log is still in place.
 struct NoRoomForLog : base::FatalError {
   explicit NoRoomForLog(const base::FatalError& cause) : FatalError(cause) {}
 };
 
-// `base` is the index and term of the entry before the first. The new log has the old one's segment size; that of the
-// options only if no file tells it. If the volume is short of space, the files of `spare_slots` (log::spare_slots) are
-// cut down to their first blocks beforehand. An earlier version refuses the directory during the exchange.
+// Replaces the log with one that holds `hard_state` and `entries`. `base` is the index and term of the entry before the
+// first. The new log keeps the old segment size, and uses the size in `options` only if no old file records one. If the
+// volume is short of space, the segment files in `spare_slots` (log::spare_slots) are first truncated to their first
+// blocks. Earlier versions refuse to open the directory while the files are being swapped.
 void rewrite_log(const log::DataDir& directory, log::LogOptions options, core::HardState hard_state, core::TermRun base,
                  const std::deque<core::Entry>& entries, base::LogSink& sink,
                  const std::vector<log::Slot>& spare_slots = {});
-// Completes or undoes an interrupted rewrite; at each start, before the log is read. True if it has completed one.
+// Completes or rolls back an interrupted log rewrite. It must run at every start, before the log is read. Returns true
+// if it completed a rewrite.
 bool finish_log_rewrite(const log::DataDir& directory);
 
-// The steps, for a caller that notes by itself which one is next. Each can be repeated until the next has begun.
+// The individual steps of a log rewrite, for a caller that records its own progress. Each step can safely be repeated
+// until the next one has begun.
 void write_log_beside(const log::DataDir& directory, const std::string& folder, log::LogOptions options,
                       core::HardState hard_state, core::TermRun base, const std::deque<core::Entry>& entries,
                       base::LogSink& sink, const std::vector<log::Slot>& spare_slots = {});

@@ -58,7 +58,8 @@ std::optional<core::MissingEntry> decode_missing(std::string_view text) {
   std::uint64_t index = 0;
   std::uint64_t term = 0;
   std::string kind;
-  // Versions 1.2 to 1.4 wrote a promised entry in a second line, and index 0 in the first if nothing else was missing.
+  // Versions 1.2 to 1.4 wrote a second line with a "promised" entry, which is ignored here. They wrote index 0 in the
+  // first line if no other entry was missing.
   if (!(in >> index >> term >> kind) || index == 0) return std::nullopt;
   return core::MissingEntry{{core::Index(index), core::Term(term)}, kind == "acknowledged"};
 }
@@ -140,7 +141,8 @@ std::function<bool()> MemberNotes::begin_storing(std::vector<core::Acknowledged>
 }
 
 void MemberNotes::end_storing(bool is_written) {
-  // After a failure the content of the files is not known, so they are not compared until the next attempt has succeeded.
+  // After a failed write the content of the files is unknown, so files() omits them from the scrub's checks until a
+  // later write succeeds.
   std::tie(acknowledged_, lineage_) = std::move(being_stored_.value());
   is_store_failed_ = !is_written;
   being_stored_.reset();

@@ -1,6 +1,8 @@
-// MemberNotes: what a member remembers about its cluster beside log and store: how far each member has acknowledged,
-// which committed entry its own log lacks, the lineage of that log, where its data last ran, and whether it is a copy. Small
-// files in the data directory, which earlier versions leave alone. Owned by the server; the replica's thread. Decides nothing.
+// MemberNotes persists what a member knows about its cluster outside the log and the store: the last entry that each
+// member has acknowledged, a committed entry that its own log lacks, a summary of that log's terms (its lineage), where
+// its data last ran, and whether the data is a copy. These are small files in the data directory, which earlier
+// versions ignore. The server owns the object, and it runs on the replica's thread. It only stores data and makes no
+// decisions.
 #pragma once
 
 #include <functional>
@@ -14,30 +16,35 @@
 
 namespace whitewater::runtime {
 
-// Where the data of a member runs: in another namespace the same names are other pods.
+// The location at which a member runs with this data. It includes the Kubernetes namespace, because the same pod names
+// refer to different pods in another namespace.
 struct Place {
-  std::string name_space;  // empty: not in Kubernetes, or not known
-  std::string host;        // at which the member could be reached there
+  std::string name_space;  // The Kubernetes namespace, or empty if it is unknown or there is none.
+  std::string host;        // The host name or address at which the member was reachable.
   bool operator==(const Place&) const = default;
 };
 
-// Whether the cluster refuses plain text between members. The store says so too, but it reaches the disk later, and a
-// new member hears it from its peers first.
+// Records whether the cluster is "closed", which means that it rejects plaintext connections between members. The store
+// has this flag too, but reaches the disk later, and a new member learns the flag from its peers first.
 struct ClosureNote {
   base::ClusterId cluster{};
   bool is_closed = false;
-  base::Index as_of{};                 // zero: nothing is known
-  std::int64_t open_until_unix_s = 0;  // an operator has opened it: it does not close by itself before
+  base::Index as_of{};  // The log index at which `is_closed` was valid, or zero if nothing is known.
+  // If an operator has re-enabled plaintext between members, the cluster does not disable it automatically before this
+  // time.
+  std::int64_t open_until_unix_s = 0;
   bool operator==(const ClosureNote&) const = default;
 };
 
 struct LineageNote {
-  base::ClusterId cluster{};  // the data directory may have belonged to another cluster before
+  // The cluster in which the lineage was recorded. The data directory may have moved to another cluster since.
+  base::ClusterId cluster{};
   core::Lineage lineage{};
   bool operator==(const LineageNote&) const = default;
 };
 
-// Each ends with a checksum of what stands before it. Nothing for damaged text.
+// These functions encode and decode the state files. Each encoding ends with a checksum of the preceding bytes. A
+// decoder returns an empty result if the text is damaged.
 [[nodiscard]] std::string encode(const std::vector<core::Acknowledged>& acknowledged);
 [[nodiscard]] std::vector<core::Acknowledged> decode_acknowledged(std::string_view text);
 [[nodiscard]] std::string encode(const core::MissingEntry& missing);
@@ -57,23 +64,26 @@ class MemberNotes {
   [[nodiscard]] const std::optional<core::MissingEntry>& missing() const { return missing_; }
   [[nodiscard]] const std::optional<Place>& place() const { return place_; }
   [[nodiscard]] const ClosureNote& closure() const { return closure_; }
-  // The result is empty if the note was written in another cluster than `cluster`.
+  // Returns the stored summary of the terms in this member's log. The result is empty if it was recorded in a cluster
+  // other than `cluster`.
   [[nodiscard]] core::Lineage lineage(base::ClusterId cluster) const;
-  // Another member has said that this data is a copy whose original runs.
+  // Returns true if another member has reported that this data is a copy of a member that is still running.
   [[nodiscard]] bool is_copy() const { return is_copy_; }
   [[nodiscard]] std::vector<SmallFile> files() const;
 
-  // Writes what has changed. A power cut may take the newest of `acknowledged` and `closure`; the others are durable
-  // on return.
+  // These functions write a state file if its value has changed. The files are durable on return, except that a power
+  // failure may lose the latest update of `closure` (or of `acknowledged`, which begin_storing() writes).
   void store(const std::optional<core::MissingEntry>& missing);
   void store(const Place& place);
   void store(const ClosureNote& closure);
   void store_is_copy(bool is_copy);
-  // These two change all the time, so another thread writes them: give end_storing() what the returned work returns. The
-  // function is empty if neither has changed.
+  // Returns a function that writes `acknowledged` and `lineage` to disk, or an empty function if neither has changed.
+  // These values change constantly, so the caller runs the function on another thread and passes its result to
+  // end_storing().
   [[nodiscard]] std::function<bool()> begin_storing(std::vector<core::Acknowledged> acknowledged, LineageNote lineage);
   void end_storing(bool is_written);
-  // What was remembered of the members of a cluster that this one belongs to no more.
+  // Deletes the stored acknowledgements, missing entry and lineage. It is called when this member no longer belongs to
+  // the cluster that they describe.
   void forget_members();
 
  private:
@@ -84,7 +94,8 @@ class MemberNotes {
   ClosureNote closure_;
   bool is_copy_ = false;
   LineageNote lineage_;
-  // Meanwhile each of the two files has either its old or its new content.
+  // The values that another thread is currently writing. Until it finishes, each of the two files has either its old or
+  // its new content.
   std::optional<std::pair<std::vector<core::Acknowledged>, LineageNote>> being_stored_;
   bool is_store_failed_ = false;
 };

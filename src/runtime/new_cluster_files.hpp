@@ -1,18 +1,22 @@
-// How `whitewater force-new-cluster` asks the running member: by two files in its data directory. Whoever may write
-// there may ask, and nobody over the network. No login is possible without a majority anyway.
+// `whitewater force-new-cluster` communicates with the running member through two files in its data directory. Anyone
+// who can write to that directory can make the request, and nobody can make it over the network. A network login would
+// be impossible anyway without a majority.
 #pragma once
 
 #include <cstddef>
 
 namespace whitewater::runtime {
 
-// Made by the command, and empty: the member may run as another user. The member removes it.
+// The request file, which the command creates and the member removes. It has no content, because the member may run as
+// another user and be unable to read it.
 inline constexpr const char* new_cluster_request_name = "force-new-cluster.request";
-// Written by the member: its report behind `new_cluster_done`, or why it refuses.
+// The response file, which the member writes. It contains either `new_cluster_done` followed by a report, or the reason
+// for a refusal.
 inline constexpr const char* new_cluster_answer_name = "force-new-cluster.answer";
 inline constexpr const char* new_cluster_done = "done: ";
 inline constexpr std::size_t new_cluster_answer_bytes_max = 2048;
-// The member's own note. Exists while the option force_new_cluster stays set, so that it takes effect once.
+// A marker file that the member keeps for as long as the force_new_cluster option stays set, so that the option takes
+// effect only once.
 inline constexpr const char* forced_name = "forced";
 
 }  // namespace whitewater::runtime

@@ -15,8 +15,9 @@ namespace {
 constexpr const char* repairs_name = "repairs";
 constexpr const char* differs_name = "differs";
 constexpr const char* scrub_name = "scrub";
-constexpr const char* guarded_name = "guarded";                      // empty
-constexpr const char* restored_majority_name = "restored_majority";  // empty
+constexpr const char* guarded_name = "guarded";  // An empty file that exists while auth is enabled.
+// An empty file that exists while doubts_majority() is true.
+constexpr const char* restored_majority_name = "restored_majority";
 constexpr std::size_t note_bytes_max = 32UL << 10;
 constexpr std::int64_t day_seconds = 86400;
 
@@ -105,7 +106,8 @@ void RepairNotes::note_guarded(bool is_guarded) { note_flag(guarded_name, is_gua
 
 void RepairNotes::note_doubts_majority(bool doubts) { note_flag(restored_majority_name, doubts_majority_, doubts); }
 
-// `repairs` is not among them: an operator deletes it to forgive a disk.
+// Returns the files that the scrub checks and rewrites. `repairs` is left out, because an operator deletes that file to
+// reset a disk's repair count.
 std::vector<SmallFile> RepairNotes::files() const {
   std::vector<SmallFile> files;
   if (!difference_.empty()) files.push_back({differs_name, sealed(difference_)});

@@ -1,6 +1,7 @@
-// RepairNotes: what a member remembers of damage over a restart: its last repairs, a store that differs from the majority,
-// and how far the scrub and the comparison have got, and whether auth is on. Small text files in the data directory, which earlier versions leave
-// alone. The replica's thread. Decides nothing.
+// RepairNotes persists what a member must remember about damage across restarts: its recent repairs, whether its store
+// differs from the majority's, the progress of the scrub and of the comparison with other members, and whether auth is
+// enabled. These are small text files in the data directory, which earlier versions ignore. The class runs on the
+// replica's thread. It only stores data and makes no decisions.
 #pragma once
 
 #include <cstdint>
@@ -15,11 +16,15 @@ namespace whitewater::runtime {
 inline constexpr std::size_t noted_repairs_max = 1000;
 
 struct PassNote {
-  std::int64_t ended_unix_s = 0;  // of the last whole pass; before the first one, when that began
+  // The time at which the last complete pass ended. Until a pass has completed, it is the time at which the first one
+  // began.
+  std::int64_t ended_unix_s = 0;
   bool has_ever_ended = false;
   bool is_running = false;
   std::uint64_t done_bytes = 0;
-  std::uint64_t major = 0;  // the place; its meaning is the reader's
+  // `major` and `minor` hold the position at which a pass resumes. The scrub and the comparison each define their own
+  // meaning for them.
+  std::uint64_t major = 0;
   std::uint64_t minor = 0;
   bool operator==(const PassNote&) const = default;
 };
@@ -34,19 +39,23 @@ class RepairNotes {
  public:
   explicit RepairNotes(std::string directory);
 
-  // A time in the future, after a clock was set back, does not count.
+  // Returns the number of repairs in the 24 hours before `unix_s`. Repairs with a later timestamp, which occur after
+  // the clock was set back, do not count.
   [[nodiscard]] std::uint32_t repairs_in_a_day(std::int64_t unix_s) const;
   [[nodiscard]] const std::string& last_damage() const { return last_damage_; }
-  // How the store in this folder differs; empty: it does not.
+  // Returns a description of how the store in `store_folder` differs from the majority's, or an empty string if no
+  // difference is recorded.
   [[nodiscard]] std::string difference_of(const std::string& store_folder) const;
   [[nodiscard]] const std::optional<PassNotes>& passes() const { return passes_; }
-  // Auth was on when the store was last whole.
+  // Returns true if auth was enabled when the store was last intact.
   [[nodiscard]] bool is_guarded() const { return is_guarded_; }
-  // See repair::ComparisonFsm::doubts_majority().
+  // Returns true if a majority of the disks was restored from older copies, so that this member must not trust the
+  // majority's data over its own. See repair::ComparisonFsm::doubts_majority().
   [[nodiscard]] bool doubts_majority() const { return doubts_majority_; }
   [[nodiscard]] std::vector<SmallFile> files() const;
 
-  // A full volume may lose any of them. The next comparison finds a difference again.
+  // These functions ignore write errors, so a full volume may lose any of the updates. If a recorded difference is
+  // lost, the next comparison of the stores finds it again.
   void note_repair(std::int64_t unix_s, const std::string& damage);
   void note_difference(const std::string& store_folder, const std::string& sentence);
   void forget_difference();
@@ -56,13 +65,14 @@ class RepairNotes {
 
  private:
   [[nodiscard]] std::string repairs_text() const;
-  // The flag is set while an empty file of this name exists.
+  // Sets `flag` to `is_set` and persists it. On disk, the flag is set if an empty file called `name` exists.
   void note_flag(const char* name, bool& flag, bool is_set) const;
 
   std::string directory_;
   std::vector<std::int64_t> repaired_unix_s_;
   std::string last_damage_;
-  std::string difference_;  // the file's text
+  // The text of the `differs` file: the name of the store's directory, and how that store differs from the majority's.
+  std::string difference_;
   std::optional<PassNotes> passes_;
   bool is_guarded_ = false;
   bool doubts_majority_ = false;

@@ -1,4 +1,5 @@
-// The ReplicaLoop's way of a client's write or read barrier: at once to the replica, or first into its Admission.
+// The part of ReplicaLoop that handles clients' writes and read barriers. A request either goes straight to the replica
+// or first waits in an Admission queue.
 #include <algorithm>
 #include <utility>
 
@@ -66,7 +67,8 @@ void ReplicaLoop::tell_cancelled_writes() {
   if (!cancelled_writes_.empty()) fsm_.replica().on_cancelled(std::exchange(cancelled_writes_, {}));
 }
 
-// By the replica's own count, which includes the requests whose clients have given up.
+// Returns the total cost of the writes in flight. It uses the replica's counters, which include requests whose clients
+// have given up.
 std::size_t ReplicaLoop::writes_under_way() const {
   return replica().pending_bytes() + replica().pending_proposals() * replica::AdmissionWindow::request_cost;
 }

@@ -21,13 +21,14 @@ bool is_of_store(const std::string& name) {
   return name == "store" || name.starts_with("store-") || name.starts_with("store.");
 }
 
-// Empty: the directory holds nothing of a member.
+// Returns the name of the first file or subdirectory in `data_dir` that holds a member's data, or an empty string if
+// there is none.
 std::string first_data_in(const std::string& data_dir) {
   const bool has_leftover = is_half_restored(data_dir);
   for (const std::string& name : backup::Directory(data_dir).list()) {
     if (name == "identity" || (is_of_store(name) && !has_leftover)) return name;
     if (name != "log") continue;
-    // It may be a volume of its own.
+    // The log directory may be a separate volume, which contains lost+found even when it is empty.
     const auto is_data = [](const std::string& file) { return file != "lost+found"; };
     if (std::ranges::any_of(backup::Directory(data_dir + "/log").list(), is_data)) return name;
   }

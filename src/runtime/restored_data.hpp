@@ -1,8 +1,9 @@
-// RestoreTarget: a data directory that gets a restored store while no member runs on it. The directory has no identity
-// afterwards, so its member begins as a fresh one, and founds a cluster with those that hold the same store. Blocks the
-// calling thread. Throws base::FatalError.
+// RestoreTarget writes a store from a backup into a data directory on which no member is running. Afterwards the
+// directory has no member identity, so its member starts as a new one and bootstraps a cluster with the members that
+// hold the same store. The methods block the calling thread and throw base::FatalError.
 //
-// The file `restoring` exists until the store is whole. No member starts meanwhile, and the next restore begins anew.
+// The file `restoring` exists until the store is complete. While it exists, no member starts on the directory, and
+// another restore starts from scratch.
 #pragma once
 
 #include <chrono>
@@ -15,22 +16,24 @@
 
 namespace whitewater::runtime {
 
-// A restored store has applied the entry that founds its cluster. No log holds that entry, so a member that joins later
-// gets a snapshot.
+// The index and term of the entry that bootstraps a restored cluster. A restored store counts as having applied it. No
+// log contains this entry, so a member that joins later must get a snapshot.
 inline constexpr core::TermRun restored_end{core::Index(1), core::Term(1)};
 
-// While a RestoreReceiver is busy: the time between two steps, and after which its volume counts as full.
+// While a RestoreReceiver is busy, it is polled every `restore_pause`. If it stays busy for `restore_stall_limit`, its
+// volume is assumed to be full.
 inline constexpr auto restore_pause = std::chrono::milliseconds(2);
 inline constexpr auto restore_stall_limit = std::chrono::seconds(30);
 
-// For a store that is filled while nothing else needs the disk.
+// Returns the RocksDB options for filling a store during a restore. They allow a high background write rate, because
+// nothing else needs the disk.
 [[nodiscard]] kv::RocksdbOptions options_for_restore(std::string directory);
 
 class RestoreTarget {
  public:
-  // Makes the directory if it is missing, and locks it. Refuses one with the data of a member.
+  // Creates the directory if it is missing, and locks it. Throws if the directory already holds a member's data.
   explicit RestoreTarget(std::string data_dir);
-  // Unless finish() was called, it removes all that was written.
+  // Removes everything that was written, unless finish() was called.
   ~RestoreTarget();
   RestoreTarget(const RestoreTarget&) = delete;
   RestoreTarget& operator=(const RestoreTarget&) = delete;
@@ -47,7 +50,7 @@ class RestoreTarget {
   bool is_finished_ = false;
 };
 
-// A restore into this directory was interrupted.
+// Returns true if a restore into this directory was interrupted.
 [[nodiscard]] bool is_half_restored(const std::string& data_dir);
 
 }  // namespace whitewater::runtime

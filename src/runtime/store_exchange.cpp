@@ -45,7 +45,8 @@ void StoreExchange::drop(std::shared_ptr<void> holder, std::string folder) {
   unused_.push_back({std::move(holder), std::move(folder)});
 }
 
-// Runs in one turn of the reactor, so that nothing happens between the exchange of the folders and that of the stores.
+// This function never yields to the reactor, so nothing can run between switching the directory on disk and switching
+// the store in memory.
 void StoreExchange::install(const core::SnapshotPoint& point, std::unique_ptr<kv::Store> store,
                             const std::string& folder) {
   const std::string old_folder = slots_.active();
@@ -59,7 +60,7 @@ net::Awaitable<void> StoreExchange::run() {
   while (true) {
     co_await net::sleep_aligned(retire_interval);
     if (!replaced_.empty() && !is_reading_()) {
-      // A damaged store stays until its successor has caught up with it, unless that is damaged in turn.
+      // Keep a damaged store until its replacement has caught up with it, unless the replacement is damaged too.
       const bool is_catching_up = member_()->is_store_damaged() && !member_()->node().is_store_damaged();
       std::erase_if(replaced_, [&](Replaced& one) {
         if (one.store->is_held() || (is_catching_up && !one.is_discarded)) return false;

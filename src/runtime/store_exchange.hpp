@@ -1,6 +1,7 @@
-// StoreExchange: puts another store in the place of the replica's, for a leader's snapshot and for a repair. It opens the
-// new one's folder, makes the exchange durable, and removes what is not needed any more. Opening and closing a store wait
-// for the disk, so they have threads of their own. Owned by the server; the replica's thread.
+// StoreExchange replaces the replica's store with another one, either to install a leader's snapshot or to repair
+// damage. It opens the new store's directory, makes the switch durable, and removes stores that are no longer needed.
+// Opening and closing a store block on the disk, so they run on worker threads. The server owns the object, and it runs
+// on the replica's thread.
 #pragma once
 
 #include <functional>
@@ -23,28 +24,31 @@ class StoreExchange {
     std::unique_ptr<kv::Backend> backend;
   };
 
-  // `member` gives null until this process belongs to a cluster. `is_reading` tells whether the present store is still
-  // read by a SnapshotSender, which it must outlive.
+  // `member` returns null until this process belongs to a cluster. `is_reading` returns whether a SnapshotSender is
+  // still reading the current store, which must outlive that sender.
   StoreExchange(StoreSlots& slots, kv::RocksdbOptions store_options, std::function<ReplicaLoop*()> member,
                 std::function<bool()> is_reading);
 
   [[nodiscard]] ReplicaLoop* member() const { return member_(); }
-  // Nothing if the volume has no room for it.
+  // Opens an empty backend in a new directory. Returns nullopt if the volume has no room for it.
   net::Awaitable<std::optional<Empty>> open_empty();
-  // Closes whatever holds the backend of this folder, and removes the folder.
+  // Schedules the removal of `folder`. `holder` owns the backend that is open in that directory, and is destroyed
+  // first.
   void drop(std::shared_ptr<void> holder, std::string folder);
-  // `store` is durable in `folder`, and the replica can_install() it.
+  // Makes `store` the replica's store. It must already be durable in `folder`, and the replica's can_install() must be
+  // true.
   void install(const core::SnapshotPoint& point, std::unique_ptr<kv::Store> store, const std::string& folder);
-  // Removes the replica's damaged store before there is another one.
+  // Schedules the removal of the replica's damaged store, without waiting for a replacement to exist.
   void discard_damaged();
-  // Nothing waits to be removed.
+  // Returns true if no old store is waiting to be removed or is being removed.
   [[nodiscard]] bool is_settled() const { return replaced_.empty() && unused_.empty() && !is_removing_; }
 
-  // Until cancelled.
+  // Closes and removes the stores that are no longer needed. Runs until it is cancelled.
   net::Awaitable<void> run();
 
  private:
-  // A store, whole or not, and where it is. Closing and removing one may take seconds.
+  // A complete or partial store that is no longer needed, and its directory. Closing and removing a store may take
+  // seconds.
   struct Unused {
     std::shared_ptr<void> holder;
     std::string folder;
@@ -59,7 +63,8 @@ class StoreExchange {
   kv::RocksdbOptions store_options_;
   std::function<ReplicaLoop*()> member_;
   std::function<bool()> is_reading_;
-  std::vector<Replaced> replaced_;  // a SnapshotSender or a client's long read may still need them
+  // Stores that were replaced, but that a SnapshotSender or a client's long read may still need.
+  std::vector<Replaced> replaced_;
   std::vector<Unused> unused_;
   bool is_removing_ = false;
   net::WorkerThread opener_{"store-open"};

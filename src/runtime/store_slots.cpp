@@ -24,17 +24,18 @@ using base::FatalError;
 
 constexpr const char* first_name = "store";
 constexpr const char* prefix = "store-";
-constexpr const char* damaged_suffix = ".damaged";  // kv/rocksdb/repair.cpp
+// The suffix that a repair adds to a damaged store's directory (kv/rocksdb/repair.cpp).
+constexpr const char* damaged_suffix = ".damaged";
 constexpr const char* record_name = "store.current";
-// u32 magic, u16 version, blob name, u64 index, u64 term, u32 CRC-32C of all before it; little-endian. Every
-// later version begins with the same two fields and ends with that checksum.
+// The record file is little-endian: u32 magic, u16 version, blob name, u64 index, u64 term, and a u32 CRC-32C of all
+// preceding bytes. Every later version must begin with the same two fields and end with that checksum.
 constexpr std::uint32_t record_magic = 0x54535757;
 constexpr std::uint16_t record_version = 1;
 constexpr std::size_t record_bytes_max = 4096;
 constexpr std::size_t checksum_bytes = 4;
 constexpr std::size_t name_bytes_max = 64;
 
-// Folders are counted from 1.
+// Returns N for a directory named "store-N", or nullopt for any other name. The numbers start at 1.
 std::optional<std::uint64_t> number_of(std::string_view name) {
   const auto number = base::number_between(prefix, name, "");
   return number == 0U ? std::nullopt : number;
@@ -42,8 +43,8 @@ std::optional<std::uint64_t> number_of(std::string_view name) {
 
 bool is_store(std::string_view name) { return name == first_name || number_of(name); }
 
-// The folders that hold a store; an empty one never did. A folder that a repair has renamed (damaged_suffix) counts
-// under its old name.
+// Returns the names of the store directories that contain files. An empty directory never held a store. A directory
+// that a repair has renamed with `damaged_suffix` is listed under its original name.
 std::set<std::string> folders_with_files(const std::string& data_dir) {
   std::set<std::string> found;
   std::error_code ignored;
@@ -90,7 +91,7 @@ void StoreSlots::read_record() {
     if (::access(path.c_str(), F_OK) == 0) {
       throw FatalError(ExitCode::disk, "cannot read " + path + ": " + std::strerror(errno));
     }
-    // Before the first exchange there is no record, and the store is where it was created.
+    // Until the store is first replaced, there is no record file, and the store is in its initial directory.
     const auto folders = folders_with_files(data_dir_);
     if (!folders.empty() && !folders.contains(first_name)) do_without_record(path + " is missing");
     return;
@@ -98,7 +99,7 @@ void StoreSlots::read_record() {
   std::string bytes(record_bytes_max, '\0');
   in.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(in.gcount()));
-  // The checksum comes first: a flipped bit in the version is damage, and no newer version.
+  // Verify the checksum first, so that a flipped bit in the version field counts as damage and not as a newer version.
   const std::string_view covered =
       std::string_view(bytes).substr(0, bytes.size() - std::min(bytes.size(), checksum_bytes));
   base::ByteReader checksum(std::string_view(bytes).substr(covered.size()));
@@ -122,8 +123,9 @@ void StoreSlots::read_record() {
   next_ = *number_of(name) + 1;
 }
 
-// Without the record it is not known where the store's snapshot ended. So the server may refuse a start that would be
-// safe: it cannot tell a log that was about to begin anew from one that has lost its end.
+// Finds the store when its record file is lost or damaged. The last index of the installed snapshot is then unknown, so
+// the server may refuse a start that would be safe. It cannot distinguish a log that was about to be reset after a
+// snapshot from a log that has lost its tail.
 void StoreSlots::do_without_record(const std::string& problem) {
   const auto folders = folders_with_files(data_dir_);
   if (folders.size() != 1) {
@@ -137,10 +139,11 @@ void StoreSlots::do_without_record(const std::string& problem) {
 }
 
 void StoreSlots::remove_unused() const {
-  std::error_code ignored;  // the folder may not be there yet, and what cannot be removed does no harm
+  // Errors are ignored, because the data directory may not exist yet and leftover files do no harm.
+  std::error_code ignored;
   for (const auto& item : std::filesystem::directory_iterator(data_dir_, ignored)) {
     const std::string name = item.path().filename().string();
-    // What a repair has set aside lies beside its store and goes with it.
+    // The ".damaged" and ".repair" directories of a repair are next to their store, and are removed together with it.
     const std::string store = name.substr(0, name.find('.'));
     const bool is_of_a_store = store == name || name == store + damaged_suffix || name == store + ".repair";
     if (store != name_ && is_of_a_store && is_store(store)) remove(item.path().string());
@@ -151,7 +154,7 @@ std::string StoreSlots::fresh() { return data_dir_ + "/" + prefix + std::to_stri
 
 void StoreSlots::activate(const std::string& folder, core::TermRun end) {
   const std::string name = std::filesystem::path(folder).filename().string();
-  // The new folder's own name must be on the disk before anything points at it.
+  // The new store's directory entry must be durable before the record refers to it.
   sync_directory(data_dir_);
   write_whole(data_dir_, record_name, encode_record(name, end));
   name_ = name;

@@ -1,11 +1,13 @@
-// StoreSlots: which folder under the data directory holds the store. An installed snapshot is a new folder beside the
-// old one, and a small record that names it makes the exchange: before it is durable the old store counts, afterwards
-// the new one. The record also keeps where the snapshot ended, because the log begins anew behind it only a moment
-// later, and a crash in between must be told from a lost log. Owned by the server; blocks for a sync or two in an
-// exchange, else for nothing.
+// StoreSlots tracks which subdirectory of the data directory holds the store. A snapshot is installed into a new
+// directory next to the old one, and a small record file that names the new directory commits the switch. The old store
+// is the valid one until that record is durable.
 //
-// Where the record is lost or damaged and one folder alone holds files, that one is the store: the folder that an
-// exchange replaces is removed only after the record is durable.
+// The record also holds the snapshot's last index and term. The log is reset to that point only a moment later, and a
+// crash in between must be distinguishable from a lost log. The server owns the object. It blocks only during a switch,
+// for one or two syncs.
+//
+// If the record is lost or damaged and only one directory contains files, that directory is the store. This is safe
+// because a replaced directory is removed only after the record is durable.
 #pragma once
 
 #include <optional>
@@ -19,28 +21,34 @@ namespace whitewater::runtime {
 
 class StoreSlots {
  public:
-  // Reads the record and removes the folders of stores that are not in use. Throws FatalError: disk, newer_format.
+  // Reads the record of the active store, and removes the directories of all other stores. Throws FatalError with the
+  // exit code `disk` or `newer_format`.
   explicit StoreSlots(std::string data_dir);
 
   [[nodiscard]] std::string active() const;
-  // Where the snapshot ended that the active store was installed from: its last entry.
+  // Returns the last index and term of the snapshot from which the active store was installed, or nullopt if none is
+  // recorded.
   [[nodiscard]] std::optional<core::TermRun> installed() const { return installed_; }
 
-  // A sentence for the log where the record was lost or damaged; else empty.
+  // Returns a message to log if the record of the active store was lost or damaged but the store was still found.
+  // Otherwise returns an empty string.
   [[nodiscard]] const std::string& repaired() const { return repaired_; }
 
-  // The same where it is not known which folder holds the store. Nothing is removed then, and active() is not to be opened.
+  // Returns an error message if it is unknown which directory holds the store, and otherwise an empty string. After
+  // this error nothing is removed, and the caller must not open active().
   [[nodiscard]] const std::string& damage() const { return damage_; }
-  // Some folder holds the files of a store.
+  // Returns true if any subdirectory of `data_dir` contains the files of a store.
   [[nodiscard]] static bool holds_store(const std::string& data_dir);
-  // The record, if there is one.
+  // Returns the name and expected content of the record file for the scrub, or an empty list if there is no record.
   [[nodiscard]] std::vector<SmallFile> files() const;
 
-  // The folder for a store under construction; does not exist yet.
+  // Returns the path for a new store's directory, which does not exist yet.
   [[nodiscard]] std::string fresh();
-  // From here on, durably, `folder`, a result of fresh(), is the store.
+  // Durably makes `folder` the active store. `folder` must come from fresh(), and `end` is the last entry that its
+  // store includes.
   void activate(const std::string& folder, core::TermRun end);
-  // A folder that fresh() gave or activate() left behind. A failure leaves it for the next start.
+  // Removes a store directory that fresh() returned or that activate() replaced. If that fails, the next start removes
+  // it.
   static void remove(const std::string& folder);
 
  private:
@@ -49,7 +57,7 @@ class StoreSlots {
   void remove_unused() const;
 
   std::string data_dir_;
-  std::string name_;  // of the active folder
+  std::string name_;  // The name of the active store's directory.
   std::optional<core::TermRun> installed_;
   std::uint64_t next_ = 1;
   std::string repaired_;

@@ -21,7 +21,8 @@ std::string format_line(std::string_view name, unsigned oldest, unsigned newest)
 }  // namespace
 
 std::string describe_version() {
-  // Every format on disk is read back to its first version. An image of another version is replaced by a scan.
+  // Every on-disk format can be read back to its first version. The exception is the image of the key index: if it has
+  // another version, the index is rebuilt by scanning the store.
   return std::string("whitewater ") + version_number() + "\ncommit: " + source_commit() + "\n" +
          format_line("peer protocol", net::protocol_version_min, net::protocol_version_max) +
          format_line("feature level", 0, kv::level_max) + format_line("log format", 1, log::format_version) +

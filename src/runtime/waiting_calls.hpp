@@ -1,5 +1,6 @@
-// WaitingCalls: those who wait for the outcome of a request, found by its ticket. Tickets ascend, and requests end in about
-// that order, so a queue finds them. One thread.
+// WaitingCalls maps the ticket (sequence number) of each pending request to the waiter for its outcome. Tickets
+// increase and requests finish in roughly that order, so a deque indexed by ticket is enough. The class is
+// single-threaded.
 #pragma once
 
 #include <deque>
@@ -17,7 +18,8 @@ class WaitingCalls {
  public:
   using Waiter = service::Waiter<Outcome>;
 
-  // `abandoned` outlives it, and collects the tickets whose waiters are destroyed before their outcome. It may be null.
+  // `abandoned` collects the tickets whose waiters are destroyed before the outcome arrives. It may be null, and
+  // otherwise must outlive this object.
   explicit WaitingCalls(std::vector<replica::Ticket>* abandoned = nullptr) : abandoned_(abandoned) {}
   ~WaitingCalls() {
     for (Waiter* waiter : places_) {
@@ -35,12 +37,12 @@ class WaitingCalls {
     waiter.wait_in(places_.back(), abandoned_, ticket);
   }
 
-  // Null if nobody waits for this ticket any more.
+  // Returns the waiter for `ticket`, or null if nobody waits for it any more.
   [[nodiscard]] Waiter* find(replica::Ticket ticket) const {
     return ticket >= first_ && ticket - first_ < places_.size() ? places_[ticket - first_] : nullptr;
   }
 
-  // Does nothing if nobody waits for this ticket any more.
+  // Delivers `outcome` to the waiter for `ticket`. Does nothing if nobody waits for it any more.
   void finish(replica::Ticket ticket, Outcome&& outcome) {
     Waiter* waiter = find(ticket);
     if (waiter == nullptr) return;
@@ -48,7 +50,7 @@ class WaitingCalls {
     waiter->on_outcome(std::move(outcome));
   }
 
-  // Finishes those of which Waiter::is_repeated() is true.
+  // Delivers `outcome` to every waiter whose client retries at another member after a refusal (Waiter::is_repeated()).
   void finish_repeated(const Outcome& outcome) {
     for (std::size_t i = 0; i < places_.size(); ++i) {
       if (places_[i] != nullptr && places_[i]->is_repeated()) finish(first_ + i, Outcome(outcome));
@@ -57,8 +59,8 @@ class WaitingCalls {
 
  private:
   std::vector<replica::Ticket>* abandoned_;
-  replica::Ticket first_ = 0;   // of the first place
-  std::deque<Waiter*> places_;  // a deque, because waiters point to their places
+  replica::Ticket first_ = 0;   // The ticket of the first slot in `places_`.
+  std::deque<Waiter*> places_;  // One slot per ticket. This is a deque because waiters keep pointers to their slots.
 };
 
 }  // namespace whitewater::runtime

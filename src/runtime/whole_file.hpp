@@ -1,22 +1,24 @@
-// Small files of the data directory that are replaced as a whole. Blocks for a sync where one is asked for; not for
-// data of any size.
+// Reads, atomically replaces and removes small files in the data directory. The functions that change a file block
+// until it is synced. They are not meant for large data.
 #pragma once
 
 #include <string>
 
 namespace whitewater::runtime {
 
-// One that a running member holds in memory too, so that the scrub can check it and write it again.
+// A small state file whose content a running member also holds in memory, so that the scrub can verify the file and
+// rewrite it.
 struct SmallFile {
   std::string name;
   std::string bytes;
 };
 
-// The whole content or the earlier one, also after a crash. Throws FatalError(disk).
+// Replaces a file atomically and durably. Even after a crash, it has either the complete new content or the old
+// content. Throws FatalError(disk).
 void write_whole(const std::string& directory, const std::string& name, const std::string& bytes);
-// Empty when there is no such file; at most `bytes_max` of a longer one.
+// Returns up to the first `bytes_max` bytes of a file, or an empty string if the file does not exist.
 [[nodiscard]] std::string read_whole(const std::string& path, std::size_t bytes_max);
-// Gone when the call returns. Nothing happens where there is no such file.
+// Removes a file, and makes the removal durable before returning. Does nothing if the file does not exist.
 void remove_whole(const std::string& directory, const std::string& name);
 
 void sync_directory(const std::string& path);
