@@ -2,7 +2,7 @@
 
 #include <string>
 
-// Made by ww_embed.
+// The build generates these constants from the page's files with ww_embed.
 extern const std::string_view whitewater_ui_page_html;
 extern const std::string_view whitewater_ui_page_css;
 extern const std::string_view whitewater_ui_page_js;
@@ -12,7 +12,8 @@ extern const std::string_view whitewater_ui_icon_svg;
 namespace whitewater::ui {
 namespace {
 
-// With trusted types and no policy for them, the browser refuses to make markup of any string.
+// The page's Content-Security-Policy. It requires Trusted Types but allows no policy for them, so the browser refuses
+// to turn any string into markup.
 constexpr std::string_view security_policy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
     "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
@@ -35,7 +36,8 @@ std::optional<api::HttpAnswer> file_at(std::string_view path) {
   if (path == "/ui/page.js") return file(content_type_script, whitewater_ui_page_js);
   if (path == "/ui/plot.js") return file(content_type_script, whitewater_ui_plot_js);
   if (path == "/ui/icon.svg") return file("image/svg+xml", whitewater_ui_icon_svg);
-  // The page's links are relative to /ui, so that it also works behind a proxy that adds a prefix.
+  // Redirect /ui/ to /ui, because the page's links are relative to /ui. Relative links let the page work behind a proxy
+  // that adds a path prefix.
   if (path == "/ui/") return api::HttpAnswer{.status = 307, .body = {}, .headers = {{"Location", "../ui"}}};
   return std::nullopt;
 }

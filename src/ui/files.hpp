@@ -1,5 +1,6 @@
-// The files of the cluster page, /ui. They are the same for everybody and tell nothing of the cluster, so they need no
-// user. The page gets its data from status::Overview. Pure, any thread.
+// Serves the static files of the cluster's web page at /ui. They are the same for everybody and reveal nothing about
+// the cluster, so they need no authentication. The page gets its data from status::Overview. This code does no I/O and
+// may run on any thread.
 #pragma once
 
 #include <optional>
@@ -9,7 +10,7 @@
 
 namespace whitewater::ui {
 
-// Nothing for a path that is not one of the page's.
+// Returns the HTTP response for one of the web page's files, or nullopt if `path` is not one of them.
 [[nodiscard]] std::optional<api::HttpAnswer> file_at(std::string_view path);
 
 }  // namespace whitewater::ui

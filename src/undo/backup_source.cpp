@@ -25,7 +25,8 @@ kv::Revision read_records(const backup::History& history, const Observer& observ
   });
 }
 
-// A backup is ordered by revisions, so each question reads all of it.
+// The state of the keys at one revision of a backup. A backup is ordered by revision and not by key, so each list() or
+// read() scans all of it.
 class BackupState final : public State {
  public:
   BackupState(std::shared_ptr<const backup::History> history, kv::Revision revision, const Observer& observer,
@@ -49,13 +50,15 @@ class BackupState final : public State {
     read_records(*history_, observer_, "reading their values", [&](kv::RecordId id, const kv::RecordView& record) {
       if (next != wanted.end() && next->id == id && next->key == record.key) visit((next++)->tag, id, record);
     });
-    // Otherwise a key would count as missing at the point, and be deleted.
+    // Fail if a listed record was not found. Otherwise its key would appear not to have existed at the target revision,
+    // and the undo would delete it.
     if (next != wanted.end())
       throw base::FatalError(base::ExitCode::corrupt, history_->name() + " has changed while it was read: try again");
   }
 
  private:
-  // Finds the records of keys that were not listed, and drops the keys that do not exist.
+  // Fills in the record ids of keys that did not come from list(), and removes the keys that do not exist from
+  // `wanted`.
   void look_up(std::vector<Wanted>& wanted) const {
     boost::unordered_flat_map<std::string_view, Wanted*> by_key;
     for (Wanted& one : wanted) by_key[one.key] = &one;
@@ -71,7 +74,8 @@ class BackupState final : public State {
   std::optional<backup::Time> received_at_;
 };
 
-// Returns the part of the span behind the snapshot's revision.
+// Visits the changes in `span` that the snapshot holds, and calls `fill` for any earlier part that it lacks. Returns
+// the rest of the span that is still to be read.
 Span read_snapshot(const backup::SnapshotFile& file, kv::Revision revision, Span span, const Observer& observer,
                    const VisitChange& visit, const FillSpan& fill) {
   const Span held{std::max(span.after, file.compacted()), std::min(span.until, revision)};
@@ -156,7 +160,7 @@ class FolderSource final : public BackupSource {
   void read_snapshots(Span span, const VisitChange& visit, const FillSpan& fill) const override;
 
  private:
-  // Null, with a note, if it is damaged.
+  // Opens a full snapshot. If it is damaged, reports that to the observer and returns null.
   [[nodiscard]] std::unique_ptr<backup::SnapshotFile> open(const BackupFile& full) const {
     try {
       return open_full(*folder_, full, observer_.on_bytes);
@@ -194,9 +198,10 @@ Dated FolderSource::revision_at(backup::Time time, std::optional<kv::Revision> p
   }
   if (moment.is_behind)
     return {revision, fmt::format("{} was still catching up at that time, at revision {}", name(), revision)};
-  // A running backup notes a quiet time only when it ends.
+  // A running backup records a period without changes only when that period ends. So check whether the revision is
+  // still the same in the next increment, or else in the live cluster.
   const bool is_unchanged = revision == (moment.next_time ? moment.next_revision : present.value_or(0));
-  // If the next increment came late, or none came, its changes may be from before the time.
+  // If the next increment arrived late or never, its changes may have happened before `time`.
   const bool has_kept_up = moment.next_time && moment.is_current_at(*moment.next_time);
   if (is_unchanged || moment.time == time || (moment.obstacle.empty() && has_kept_up)) return {revision};
   const std::string next =
@@ -222,7 +227,7 @@ std::unique_ptr<State> FolderSource::state_at(kv::Revision revision) const {
         std::make_shared<backup::Chain>(*folder_, catalog_, *full, std::move(snapshot), reach), revision, observer_,
         reach.time);
   }
-  // The next snapshot may still have it in its history.
+  // No earlier snapshot leads to the revision, but the next snapshot may still have it in its history.
   if (auto snapshot = later == fulls_.end() ? nullptr : open(*later)) {
     if (snapshot->compacted() <= revision)
       return std::make_unique<BackupState>(std::move(snapshot), revision, observer_);
@@ -235,8 +240,9 @@ std::unique_ptr<State> FolderSource::state_at(kv::Revision revision) const {
 void FolderSource::read_increments(Span span, const VisitChange& visit, const FillSpan& fill) const {
   const kv::Revision last = std::min(span.until, end_);
   kv::RecordId done{span.after, kv::record_sub_meta};
-  backup::Time current_at;  // when the backup was last up to date
-  // A large revision spans several increments. Its changes wait here until it is whole, because its rest may be lost.
+  backup::Time current_at;  // The time at which the backup was last up to date.
+  // A large revision can span several increments. Its changes are buffered here until it is complete, because the
+  // remaining increments may be lost.
   std::vector<KeptChange> waiting;
   const auto on_increment = [&](backup::Time time, const backup::Increment& increment) {
     const bool is_late = time - current_at > backup::silence_max;
@@ -259,7 +265,8 @@ void FolderSource::read_increments(Span span, const VisitChange& visit, const Fi
     return done < kv::RecordId{last, kv::record_sub_meta};
   };
   for (std::size_t i = 0; i < changes_.size() && done < kv::RecordId{last, kv::record_sub_meta}; ++i) {
-    // Files that end before the span are skipped, except the last of them: it tells when the backup was last up to date.
+    // Skip the files that end before the span, except for the last of them, which shows when the backup was last up to
+    // date.
     if (i + 2 < changes_.size() && changes_[i + 2].at.revision() < span.after) continue;
     observer_.on_count("reading the files of changes", i, changes_.size());
     if (const std::string damage = read_changes(*folder_, changes_[i], on_increment); !damage.empty())

@@ -1,6 +1,6 @@
-// BackupSource: the history of one cluster as a backup folder or a snapshot file holds it. Pure; reads through
-// backup::Input, also while the backup goes on. What it does not hold is refused with base::FatalError, which names the
-// nearest revision that it does.
+// BackupSource reads the history of one cluster from a backup folder or a snapshot file. All I/O goes through
+// backup::Input, and a running backup may still be writing to the folder. A request for a revision that the backup
+// lacks throws base::FatalError, whose message gives the nearest available revision.
 #pragma once
 
 #include <deque>
@@ -12,16 +12,17 @@
 namespace whitewater::undo {
 
 struct Dated {
-  kv::Revision revision = 1;  // the newest that the backup had received by the time
-  std::string doubt{};        // why a later one may have been current then; empty: none was
+  kv::Revision revision = 1;  // The newest revision that the backup had received by the requested time.
+  // The reason why a later revision may have been current at that time, or empty if `revision` is certain.
+  std::string doubt{};
 };
 
-// Tells the changes of a span from elsewhere.
+// A callback that supplies the changes in a range of revisions from another source, when the backup lacks them.
 using FillSpan = std::function<void(Span)>;
 
 class BackupSource {
  public:
-  // `observer` outlives the result.
+  // `observer` must outlive the returned object.
   [[nodiscard]] static std::unique_ptr<BackupSource> of_folder(std::unique_ptr<backup::InputFolder> folder,
                                                                base::ClusterId cluster, const Observer& observer);
   [[nodiscard]] static std::unique_ptr<BackupSource> of_file(std::shared_ptr<backup::SnapshotFile> file,
@@ -29,17 +30,18 @@ class BackupSource {
   virtual ~BackupSource() = default;
 
   [[nodiscard]] virtual const std::string& name() const = 0;
-  // The newest whole revision.
+  // Returns the newest revision that the backup holds completely.
   [[nodiscard]] virtual kv::Revision end() const = 0;
-  // `present` is the cluster's revision, if it is known.
+  // Returns the revision that was current at `time`. `present` is the live cluster's revision, if it is known.
   [[nodiscard]] virtual Dated revision_at(backup::Time time, std::optional<kv::Revision> present) const = 0;
-  // The result is valid while this object lives.
+  // Returns the state of the keys at `revision`. The result must not outlive this object.
   [[nodiscard]] virtual std::unique_ptr<State> state_at(kv::Revision revision) const = 0;
-  // Returns its newest few records of whole revisions, the oldest first. There may be none.
+  // Returns the last few changes in the backup, oldest first and only from complete revisions. The list may be empty.
   [[nodiscard]] const std::deque<KeptChange>& last_changes() const { return last_changes_; }
 
-  // Both visit the changes of `span` in their order, and call `fill` for each part that they lack.
-  // The increments have times. The snapshots have the history since their last compaction, without times.
+  // Both functions visit the changes in `span` in order, and call `fill` for each part of it that they lack.
+  // read_increments() reads the incremental backups, whose changes have timestamps. read_snapshots() reads each
+  // snapshot's history since its last compaction, which has no timestamps.
   virtual void read_increments(Span span, const VisitChange& visit, const FillSpan& fill) const = 0;
   virtual void read_snapshots(Span span, const VisitChange& visit, const FillSpan& fill) const = 0;
 

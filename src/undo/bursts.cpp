@@ -6,26 +6,31 @@
 namespace whitewater::undo {
 namespace {
 
-// Beyond this, neighbours are joined.
+// The limit on the per-revision summaries (ticks) for one kind of change. When it is reached, adjacent ticks are merged
+// in pairs.
 constexpr std::size_t ticks_max = 1UL << 16;
 constexpr std::size_t first_key_bytes_max = 200;
-constexpr int bursts_max = 5;   // of one kind
-constexpr int thresholds = 40;  // each is twice the one before
+constexpr int bursts_max = 5;   // The maximum number of bursts for each kind of change.
+constexpr int thresholds = 40;  // The number of density thresholds to try. Each is twice the previous one.
 constexpr double burst_changes_min = 10;
 constexpr double density_ratio_min = 3;
-// The logarithm of the likelihood ratio. Chance stays below it in millions of changes.
+// The minimum log-likelihood ratio of a burst. Random variation stays below it even over millions of changes.
 constexpr double evidence_min = 20;
-// A burst needs something to stand out from: the rest of the history has at least this part of its length.
+// The rest of the history must be at least this fraction of a burst's length, because a burst needs a baseline to stand
+// out from.
 constexpr double rest_length_min = 0.1;
-// A change belongs to the burst beside it if it is near, and the rest of the history would rarely come that close.
+// A change is merged into an adjacent burst if it is within these distances, and if a change at the background rate
+// would fall that close with at most this probability.
 constexpr std::int64_t neighbour_ms_max = 10'000;
 constexpr kv::Revision neighbour_revisions_max = 100;
 constexpr double neighbour_chance_max = 0.05;
 
-// Finds the bursts of one kind, the strongest first.
+// Finds the bursts among the changes of one kind. It picks the strongest burst first, and then searches the remaining
+// history.
 class BurstSearch {
  public:
-  // The revisions together are one unit long. So is the time, in which a revision without one takes an even share.
+  // Distances are normalized so that all revisions together have length 1, and so does the total time. A revision
+  // without a timestamp counts as an average revision's share of the time.
   BurstSearch(const std::vector<Stretch>& ticks, kv::Revision revisions, const Stretch::End& last)
       : ticks_(ticks),
         is_taken_(ticks.size()),
@@ -39,7 +44,8 @@ class BurstSearch {
 
   std::vector<Stretch> find() {
     for (int left = bursts_max; left > 0 && take_burst();) --left;
-    // A mistake may begin slowly, and a point that is too late would leave its first keys out.
+    // Extend each burst to the nearby changes on both sides. A mistake may begin slowly, and an undo that starts too
+    // late would miss its first keys.
     for (std::size_t i = 1; i < ticks_.size(); ++i) {
       if (is_taken_[i - 1] && is_near_previous(i)) is_taken_[i] = continues_[i] = true;
     }
@@ -71,7 +77,7 @@ class BurstSearch {
     return (count_ - run.count + 0.5) / (length_ - length_of(run));
   }
 
-  // The run that has most changes beyond this density (Kadane's algorithm).
+  // Returns the run of ticks whose change count most exceeds the count expected at `density` (Kadane's algorithm).
   [[nodiscard]] Run densest(double density) const {
     const auto surplus_of = [&](const Run& run) {
       return run.count == 0 ? -HUGE_VAL : run.count - density * length_of(run);
@@ -120,12 +126,12 @@ class BurstSearch {
   }
 
   const std::vector<Stretch>& ticks_;
-  std::vector<bool> is_taken_;   // by a burst
-  std::vector<bool> continues_;  // the burst of the tick before
+  std::vector<bool> is_taken_;   // For each tick, whether it belongs to a burst.
+  std::vector<bool> continues_;  // For each tick, whether it is in the same burst as the previous tick.
   double per_revision_;
   double per_ms_;
-  double length_;     // outside the bursts that are taken
-  double count_ = 0;  // the same
+  double length_;     // The length of the history outside the bursts found so far.
+  double count_ = 0;  // The number of changes outside the bursts found so far.
 };
 
 void join_neighbours(std::vector<Stretch>& ticks) {

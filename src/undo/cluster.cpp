@@ -11,7 +11,7 @@
 namespace whitewater::undo {
 namespace {
 
-// The largest pair fits twice, in base64.
+// The size limit of a response. The largest key-value pair fits into it twice, even in base64.
 constexpr std::size_t page_bytes_max = 32UL << 20;
 
 }  // namespace
@@ -69,7 +69,7 @@ bool Cluster::reaches(kv::Revision revision) {
   }
 }
 
-// No answer of the API names it, except that of a watch.
+// Finds the compaction revision by binary search, because the API reports it only in watch responses.
 kv::Revision Cluster::history_start() {
   if (reaches(1)) return 1;
   kv::Revision gone = 1;
@@ -96,7 +96,8 @@ bool Cluster::is_etcd() {
   return *is_etcd_;
 }
 
-// The guard "this key does not exist" would also hold in another cluster.
+// Verifies that `endpoint` still serves the same cluster. A write cannot rely on its compare conditions for this,
+// because "this key does not exist" could also be true in another cluster.
 client::Outcome Cluster::check_endpoint(const client::Endpoint& endpoint) {
   if (is_endpoint_checked_) return {};
   client::Outcome outcome = call_at(endpoint, probe_at(0));

@@ -1,6 +1,7 @@
-// Cluster: the live Whitewater or etcd, over the JSON API, or by gRPC where only that works. It stays with the endpoint that has
-// answered last, outlasts an election, and never mixes the answers of two clusters. Blocks the calling thread. A failure leaves as
-// base::FatalError: a Refusal where the server has said no, else with the code `network`.
+// Cluster is a client for a live Whitewater or etcd cluster. It uses the JSON API, or gRPC if only that works. It keeps
+// using the endpoint that responded last, retries through a leader election, and never mixes responses from two
+// clusters. Its methods block the calling thread. They throw a Refusal if the server rejected the request, and a
+// base::FatalError with the code `network` if it is unreachable.
 #pragma once
 
 #include <memory>
@@ -19,14 +20,14 @@ struct Refusal : base::FatalError {
     return std::string_view(what()).find(words) != std::string_view::npos;
   }
   [[nodiscard]] bool is(api::Error error) const { return says(api::error_row(error).message); }
-  // The request or its answer: fewer keys at a time may pass.
+  // Returns true if the request or its response exceeded a size limit. A retry with fewer keys may succeed.
   [[nodiscard]] bool is_too_large() const;
 };
 
-// Requests may have this many operations, unless the members' --max-txn-ops is lower.
+// The number of operations that a transaction may have, unless the members' --max-txn-ops is set lower.
 inline constexpr std::size_t txn_ops_default = 128;
 
-// As the API writes a range.
+// Sets the request's key and range_end from `range`. etcd's API encodes an unbounded side as a single zero byte.
 template <class Request>
 void set_range(Request& request, const KeyRange& range) {
   request.set_key(range.begin.empty() ? std::string(1, '\0') : range.begin);
@@ -36,44 +37,51 @@ void set_range(Request& request, const KeyRange& range) {
 
 class Cluster {
  public:
-  // Asks each endpoint at most once in each protocol. The user must be allowed to read `probe_key`. `observer` outlives it.
+  // Connects to the cluster, trying each endpoint at most once per protocol. The user must have permission to read
+  // `probe_key`. `observer` must outlive this object.
   Cluster(client::Target target, std::string probe_key, const Observer& observer);
 
   [[nodiscard]] base::ClusterId id() const { return id_; }
-  // When this object was made.
+  // Returns the cluster's revision at the time when this object was constructed.
   [[nodiscard]] kv::Revision revision() const { return revision_; }
   [[nodiscard]] const Observer& observer() const { return observer_; }
 
-  // No compaction has removed the state at this revision.
+  // Returns true if `revision` can still be read, because it has not been compacted.
   [[nodiscard]] bool reaches(kv::Revision revision);
-  // The oldest revision that it reaches.
+  // Returns the oldest revision that has not been compacted.
   [[nodiscard]] kv::Revision history_start();
-  // Zero: each answer is the newest. Valid while this object lives.
+  // Returns the state of the keys at `revision`. With revision 0, each read sees the latest data. The result must not
+  // outlive this object.
   [[nodiscard]] std::unique_ptr<State> state_at(kv::Revision revision);
-  // Calls `visit` for each change of `span` within `ranges`, oldest first. It may pass other keys too, so the caller must filter.
+  // Calls `visit` for each change in `span` to a key within `ranges`, oldest first. It may also visit other keys, so
+  // the caller must filter them.
   void read_changes(const std::vector<KeyRange>& ranges, Span span, const VisitChange& visit);
-  // Returns true if read_changes() stopped because the server fell silent, without proof that it had sent every change.
+  // Returns true if read_changes() stopped because the server went silent, without proof that it had sent every change.
   [[nodiscard]] bool has_guessed_an_end() const { return has_guessed_an_end_; }
-  // Returns whether the server is not known to be Whitewater.
+  // Returns true if the server is assumed to be etcd, because its /version page does not identify it as Whitewater.
   [[nodiscard]] bool is_etcd();
-  // Counts the writes that were sent again because no answer came. Their first attempt may still arrive.
+  // Returns the number of write attempts that got no response and were retried. Such an attempt may still take effect
+  // later.
   [[nodiscard]] std::uint64_t unanswered_writes() const { return unanswered_writes_; }
 
-  // A write is sent again when its outcome is unknown, so it must be guarded.
+  // Sends a request and returns its response. A write is retried if its outcome is unknown, so it must have compare
+  // conditions that make a duplicate harmless.
   template <class Response>
   [[nodiscard]] Response ask(client::Method method, const client::Message& request) {
     return response_of<Response>(send(client::request_of(method, request)));
   }
-  // Gets a page beside the API, such as /metrics, in one attempt. A port that speaks only gRPC has none.
+  // Fetches an HTTP page outside the API, such as /metrics, without retrying. This fails on a port that serves only
+  // gRPC.
   [[nodiscard]] client::Outcome get_page(const std::string& path) const;
-  // After a pause. The next write first asks whether its endpoint still serves this cluster.
+  // Makes the next write first verify that its endpoint still serves the same cluster. Call this after an idle period.
   void doubt_endpoint() { is_endpoint_checked_ = false; }
 
  private:
   using Attempt = std::function<client::Outcome(const client::Endpoint&)>;
 
   [[nodiscard]] std::string send(client::Request request);
-  // Goes from endpoint to endpoint while the problem may pass, for the target's time-out.
+  // Runs `attempt` against one endpoint after another for as long as the error is retryable, up to the target's
+  // timeout. Returns the body of the response.
   [[nodiscard]] std::string persist(const Attempt& attempt);
   [[nodiscard]] client::Outcome call_at(const client::Endpoint& endpoint, const client::Request& request) const;
   [[nodiscard]] client::Outcome check_endpoint(const client::Endpoint& endpoint);
@@ -91,13 +99,13 @@ class Cluster {
   client::Target target_;
   std::string probe_key_;
   const Observer& observer_;
-  std::size_t current_ = 0;  // of the endpoints
+  std::size_t current_ = 0;  // The index of the current endpoint in `target_.endpoints`.
   bool is_endpoint_checked_ = false;
   bool has_guessed_an_end_ = false;
   std::uint64_t unanswered_writes_ = 0;
   std::optional<bool> is_etcd_;
   base::ClusterId id_;
-  kv::Revision revision_ = 0;  // zero: no endpoint has answered yet
+  kv::Revision revision_ = 0;  // The cluster's revision at the first response, or zero until an endpoint has responded.
 };
 
 }  // namespace whitewater::undo

@@ -1,8 +1,8 @@
-// The part of Cluster that reads its history, by a watch from an earlier revision.
+// The part of Cluster that reads the cluster's history, by watching from an earlier revision.
 //
-// etcd holds the lock that writes need while it serves such a watch, and reads the whole rest of its history anew for every
-// 1,000 revisions that it sends. So only the selected keys are watched. Fragments are never asked for: they cost etcd the
-// square of the events.
+// While etcd serves such a watch, it holds the lock that writes need, and it rereads all of its remaining history for
+// every 1,000 revisions that it sends. Therefore only the selected keys are watched. Fragmented responses are never
+// requested, because their cost in etcd is quadratic in the number of events.
 #include <algorithm>
 #include <map>
 
@@ -14,39 +14,51 @@ namespace whitewater::undo {
 namespace {
 
 constexpr kv::Revision etcd_batch_revisions = 1000;
-// Up to this many watches start one batch apart, so that etcd serves all of them in one pass over its history.
+// The maximum number of watches whose start revisions are staggered one batch apart. etcd serves all of them in a
+// single pass over its history.
 constexpr kv::Revision staggered_watches_max = 16;
-// Beyond this number, the ranges are merged into one watch, because each watch costs etcd a pass over its history.
+// With more key ranges than this, a single watch covers them all, because each watch costs etcd a pass over its
+// history.
 constexpr std::size_t separate_ranges_max = 8;
-constexpr kv::Revision created_watches_max = 200;  // on one stream, including those that question() creates
+// The maximum number of watches to create on one stream, including the probe watches from question().
+constexpr kv::Revision created_watches_max = 200;
 
-// How a watch learns that it has caught up, if no event of the last revision tells it.
+// The method by which the reader detects that a watch has caught up, if it gets no event at the last requested
+// revision.
 enum class Ending : std::uint8_t {
-  progress,  // by the answer to a progress request
-  // An older etcd answers that request at once. But it creates no watch during a pass, and begins a pass every 0.1 s. So
-  // the end has come when two further watches were created, each after a second without events.
+  // The response to a progress request shows that the watch has caught up.
+  progress,
+  // An older etcd responds to a progress request immediately, even if the watch lags. But it creates no watch during a
+  // catch-up pass over its history, and it starts a pass every 0.1 s. So the watch has caught up once two more watches
+  // have been created, each after a second without events.
   barrier,
-  last_event,  // JSON takes no further request, so all keys are watched: each revision has an event then
-  silence,     // JSON, for a user who may not read all keys
+  // The JSON API accepts no further requests on a stream. So the reader watches all keys, which guarantees an event at
+  // the last revision.
+  last_event,
+  // The reader assumes that the watch has caught up when the stream goes silent. This is the fallback over JSON for a
+  // user who may not read all keys.
+  silence,
 };
 
-// etcd 3.4.31 and 3.5.13 are the first whose progress comes after all earlier events.
+// Returns whether this etcd version sends a progress response only after all earlier events. The first versions that do
+// are 3.4.31 and 3.5.13.
 bool has_reliable_progress(const std::string& version) {
   const std::string_view patch = std::string_view(version).substr(version.rfind('.') + 1);
   const unsigned needed = version.starts_with("3.4.") ? 31 : (version.starts_with("3.5.") ? 13 : 0);
   return version >= "3.4" && base::parse_number<unsigned>(patch).value_or(0) >= needed;
 }
 
-// One reading of a span, over as many streams as it takes.
+// Reads the changes to one key range within a span of revisions, using as many watch streams as necessary.
 class Replay {
  public:
   Replay(const KeyRange& range, Span span, Ending ending, Cluster& cluster, const VisitChange& visit)
       : range_(range), span_(span), ending_(ending), cluster_(cluster), visit_(visit), done_(span.after) {}
 
-  // All changes up to this revision have been visited.
+  // Returns the revision up to which all changes have been visited.
   [[nodiscard]] kv::Revision done() const { return done_; }
 
-  // Reads one watch stream, and returns its error, or an empty string. Even without an error, the span may need another stream.
+  // Reads changes from one watch stream. Returns an error message, or an empty string on success. Even after success,
+  // the span may need another stream.
   [[nodiscard]] std::string run_at(client::Endpoint endpoint, const client::Target& target) {
     endpoint.speaks_grpc = ending_ == Ending::progress || ending_ == Ending::barrier;
     const kv::Revision first = done_ + 1;
@@ -56,11 +68,13 @@ class Replay {
         endpoint, client::request_of(client::reading("/etcdserverpb.Watch/Watch"), creation(first)), target.deadline());
     for (kv::Revision id = 2; id <= watches; ++id) stream.send(creation(first + (id - 1) * etcd_batch_revisions, id));
 
-    std::map<std::int64_t, etcdserverpb::WatchResponse> waiting;  // the first batch of each staggered watch
+    // Holds the first batch of events from each staggered watch, by watch id, until all earlier batches have been
+    // visited.
+    std::map<std::int64_t, etcdserverpb::WatchResponse> waiting;
     const std::chrono::milliseconds pause(ending_ == Ending::progress ? 50 : 1000 * (endpoint.speaks_grpc ? 1 : 2));
     std::int64_t next_id = 1;
     kv::Revision created = 0;
-    int barriers = 0;  // since the last event
+    int barriers = 0;  // The number of probe watches that were created since the last event.
     for (auto deadline = target.deadline(); done_ < span_.until;) {
       cluster_.observer().on_count("reading the cluster's revisions", static_cast<std::uint64_t>(done_ - span_.after),
                                    static_cast<std::uint64_t>(span_.until - span_.after));
@@ -93,7 +107,8 @@ class Replay {
       if (const std::int64_t id = std::max<std::int64_t>(response.watch_id(), 1); id >= next_id)
         waiting.try_emplace(id, std::move(response));
       for (; waiting.contains(next_id); ++next_id) {
-        // A batch that is not full ends the staggering. One that is full reaches the start of the next watch.
+        // A full batch reaches the start revision of the next watch. After a batch that is not full, stop using
+        // staggered watches.
         is_dense_ = take(waiting.extract(next_id).mapped()) >= etcd_batch_revisions;
         if (!is_dense_ || next_id == watches) return {};
       }
@@ -112,7 +127,9 @@ class Replay {
     return request;
   }
 
-  // A progress request gets no answer while the watch catches up. Then a new watch shows that the member is alive.
+  // Returns the request that is sent while the stream is silent: a progress request, or the creation of a probe watch
+  // that gets no events. The server ignores progress requests while a watch is catching up, so after a long silence a
+  // probe watch checks that the member is alive.
   [[nodiscard]] etcdserverpb::WatchRequest question(bool is_long_silent) const {
     etcdserverpb::WatchRequest request = creation(0);
     request.mutable_create_request()->add_filters(etcdserverpb::WatchCreateRequest::NOPUT);
@@ -121,7 +138,8 @@ class Replay {
     return request;
   }
 
-  // Visits the events that are new. Returns how many revisions the response holds, each of which is whole.
+  // Visits the events in `response` that have not been visited yet. Returns the number of revisions in the response,
+  // each of which is complete.
   kv::Revision take(const etcdserverpb::WatchResponse& response) {
     kv::Revision count = 0;
     kv::Revision last = 0;
@@ -142,7 +160,8 @@ class Replay {
   Cluster& cluster_;
   const VisitChange& visit_;
   kv::Revision done_;
-  bool is_dense_ = false;  // etcd's last batch was full, so the next stream has staggered watches
+  // True if etcd's last batch of events was full, so that the next stream should use staggered watches.
+  bool is_dense_ = false;
 };
 
 }  // namespace
@@ -150,7 +169,7 @@ class Replay {
 void Cluster::read_changes(const std::vector<KeyRange>& ranges, Span span, const VisitChange& visit) {
   const auto is_allowed = [&](const KeyRange& watched, Ending ending, const VisitChange& take) {
     Replay replay(watched, span, ending, *this, take);
-    // A broken stream that has got ahead counts as an answer, so the time-out begins anew.
+    // A stream that made progress before it failed counts as a success, which restarts the retry timeout.
     const Attempt attempt = [&](const client::Endpoint& endpoint) {
       if (client::Outcome checked = check_endpoint(endpoint); !checked.is_done()) return checked;
       const kv::Revision before = replay.done();

@@ -1,4 +1,5 @@
-// The part of Cluster that reads the keys at a revision: first their names, and then only the values that are needed.
+// The part of Cluster that reads the keys at a revision. It lists the key names first, and then reads only the values
+// that are needed.
 #include <algorithm>
 
 #include "undo/cluster.hpp"
@@ -6,11 +7,12 @@
 namespace whitewater::undo {
 namespace {
 
-// etcd counts the rest of the range for each page, so small pages would take quadratic time.
+// Pages of key names are large because etcd counts all remaining keys of the range for each page. Small pages would
+// take quadratic time.
 constexpr std::size_t names_per_page = 32'768;
 constexpr std::size_t modest_answer_bytes = 2UL << 20;
 
-// How many keys a request asks for. Their sizes are not known beforehand.
+// Adapts the number of keys per request, because the sizes of the keys and values are not known in advance.
 class PageSize {
  public:
   PageSize(std::size_t first, std::size_t most) : keys_(first), most_(most) {}
@@ -19,7 +21,7 @@ class PageSize {
   void on_answer(const client::Message& answer) {
     if (answer.ByteSizeLong() < modest_answer_bytes) keys_ = std::min(keys_ * 2, most_);
   }
-  // False: a smaller page would not help.
+  // Halves the page size after a refusal. Returns false if a smaller page would not help.
   [[nodiscard]] bool shrink(const Refusal& refusal) {
     if (keys_ == 1 || !refusal.is_too_large()) return false;
     keys_ /= 2;
@@ -56,7 +58,7 @@ class ClusterState final : public State {
       } catch (const Refusal& refusal) {
         const bool is_denied = refusal.is(api::Error::permission_denied);
         if (is_denied && page.size() == 1) refuse_reading({std::string(page[0].key), std::string(page[0].key) + '\0'});
-        if (is_denied) size = PageSize(1, 1);  // to name the key
+        if (is_denied) size = PageSize(1, 1);  // Retry one key at a time to find out which key is denied.
         if (!is_denied && !size.shrink(refusal)) throw;
       }
     }

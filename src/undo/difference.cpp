@@ -8,10 +8,11 @@
 namespace whitewater::undo {
 namespace {
 
-// Up to so many keys, reading all values takes about a second.
+// Reading the values of this many keys takes about a second.
 constexpr std::size_t quickly_read_keys_max = 10'000;
 
-// The keys that may differ, as far as their revisions tell. Only these are sorted.
+// Lists both states and returns the keys that may differ, judging only by their revisions. Keys that are known to be
+// equal are dropped before sorting.
 Differences list_both(const Comparison& comparison, const Selection& selection) {
   struct Ids {
     kv::RecordId from;
@@ -27,7 +28,8 @@ Differences list_both(const Comparison& comparison, const Selection& selection) 
       if (found->second.from.main == 0 && found->second.to.main == 0) listed.erase(found);
     });
   };
-  // In an undo `to` is the past. It may take long to list, and the present is best seen afterwards.
+  // List `to` first. In an undo, `to` is the past state and may take long to list, and the current state should be read
+  // as late as possible.
   list(comparison.to, &Ids::to);
   list(comparison.from, &Ids::from);
   const bool relies_on_presumption = comparison.lineage == Lineage::presumed && listed.size() > quickly_read_keys_max;

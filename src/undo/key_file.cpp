@@ -16,7 +16,8 @@
 namespace whitewater::undo {
 namespace {
 
-// YAML wants a question mark before a key of over 1,024 characters.
+// Longer keys are written with YAML's explicit "? " indicator, which YAML requires for keys of more than 1,024
+// characters.
 constexpr std::size_t implicit_key_bytes_max = 1000;
 constexpr const char* one_map = "must hold one map from whole keys to their values, as `whitewater export` writes it";
 constexpr const char* no_value = R"(its value must be a text in quotes, or {"base64": "..."})";
@@ -25,7 +26,8 @@ std::string in_quotes(std::string_view text) {
   return base::printable_json(boost::json::serialize(boost::json::string_view(text)));
 }
 
-// Returns whether a literal block keeps the text exactly, also after an editor has trimmed the ends of its lines.
+// Returns whether a YAML literal block preserves `text` exactly, even if an editor trims trailing whitespace from its
+// lines.
 bool fits_block(std::string_view text) {
   std::string rest(text);
   std::erase_if(rest, [](char c) { return c == '\n' || c == '\t' || c == '\\'; });
@@ -46,7 +48,7 @@ class KeyFileReader {
       const auto* object = value.if_object();
       const auto* encoded = object != nullptr && object->size() == 1 ? object->if_contains("base64") : nullptr;
       const boost::json::value& scalar = encoded != nullptr ? *encoded : value;
-      // A fraction would lose its spelling: 1.10 is not 1.1.
+      // Floating-point numbers are rejected too, because parsing loses their spelling: 1.10 would become 1.1.
       if (scalar.is_structured() || scalar.is_null() || scalar.is_double()) refuse(key, no_value);
       add(key, scalar.is_string() ? std::string(scalar.get_string()) : serialize(scalar), encoded != nullptr);
     }
@@ -55,7 +57,8 @@ class KeyFileReader {
 
   Pairs read_yaml(const std::string& text) try {
     if (base::has_second_document(text)) refuse(one_map);
-    // Without the end marker, yaml-cpp would accept a file that is cut off inside quotes.
+    // Append YAML's end-of-document marker. Without it, yaml-cpp would accept a file that is truncated inside a quoted
+    // string.
     const YAML::Node map = YAML::Load(text + (text.ends_with('\n') ? "...\n" : "\n...\n"));
     if (!map.IsMap()) refuse(one_map);
     for (const auto& entry : map) {
@@ -94,7 +97,7 @@ class KeyFileReader {
     if (is_base64) std::erase_if(value, [](char c) { return c == '\n' || c == ' '; });
     if (is_base64 && !api::decode_base64(std::string(value), value)) refuse(written, "its value is no base64");
     if (key.empty()) refuse(written, "it must not be empty");
-    // An alias of YAML can make the values far longer than their file.
+    // Limit the total size here, because YAML aliases can make the values much larger than the file.
     if ((bytes_ += key.size() + value.size()) > key_file_bytes_max) refuse("holds more than 256 MiB");
     if (!pairs_.emplace(std::move(key), std::move(value)).second) refuse(written, "it is there twice");
   }

@@ -1,6 +1,8 @@
-// The file of `export` and `import`: one map from keys to values, in JSON or YAML. Pure.
+// The file format of the `export` and `import` commands: a single map from keys to values, in JSON or YAML. These
+// functions do no I/O.
 //
-// In a key, \xNN is a byte, and a backslash is written \x5c. A value is a text, or {"base64": "..."} for any other bytes.
+// In a key, \xNN stands for one byte, and a backslash is written as \x5c. A value is a string if it is text, and
+// otherwise {"base64": "..."}.
 #pragma once
 
 #include <cstdint>
@@ -15,9 +17,10 @@ inline constexpr std::size_t key_file_bytes_max = 256UL << 20;
 using Pairs = std::map<std::string, std::string>;
 enum class KeyFileForm : std::uint8_t { json, yaml };
 
-// Returns the entry of one key, without a comma or a line feed at its end.
+// Returns the map entry for one key and value, without a trailing comma or newline.
 [[nodiscard]] std::string format_entry(KeyFileForm form, std::string_view key, std::string_view value);
-// A file that begins with { is JSON. A fault leaves as base::FatalError (usage), which names the file and the place.
+// Parses the content of a key file, as JSON if it begins with { and otherwise as YAML. Invalid input throws
+// base::FatalError (usage), whose message gives the file name and the location.
 [[nodiscard]] Pairs read_key_file(const std::string& name, const std::string& bytes);
 
 }  // namespace whitewater::undo

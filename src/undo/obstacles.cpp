@@ -12,7 +12,9 @@
 namespace whitewater::undo {
 namespace {
 
-// The server checks the permissions for both branches of a transaction. Without a condition the second one never runs.
+// Returns whether the user may write `range`, by sending a transaction that deletes the range in its failure branch.
+// The server checks the permissions of both branches, but never runs the failure branch of a transaction without
+// conditions.
 bool may_write(Cluster& cluster, const KeyRange& range) {
   etcdserverpb::TxnRequest request;
   set_range(*request.add_failure()->mutable_request_delete_range(), range);
@@ -20,13 +22,16 @@ bool may_write(Cluster& cluster, const KeyRange& range) {
     (void)cluster.ask<etcdserverpb::TxnResponse>(client::writing("/etcdserverpb.KV/Txn"), request);
     return true;
   } catch (const Refusal& refusal) {
-    if (refusal.is_too_large()) return true;  // keys of megabytes; the writes will tell
+    // With keys of several megabytes, even this check is too large. Assume permission, and let the actual writes fail
+    // if it is missing.
+    if (refusal.is_too_large()) return true;
     if (!refusal.is(api::Error::permission_denied)) throw;
     return false;
   }
 }
 
-// A user may have a permission for each key, and none for the range that holds them all.
+// Returns the first step whose key the user may not write, or null if there is none. A denied range is halved and
+// checked again, because a user may have permission for each key but not for the range that spans them.
 const Difference* first_forbidden(Cluster& cluster, std::span<const Difference> steps) {
   for (std::size_t count = steps.size(); !steps.empty();) {
     count = std::min(count, steps.size());
@@ -41,7 +46,8 @@ const Difference* first_forbidden(Cluster& cluster, std::span<const Difference> 
   return nullptr;
 }
 
-// The status of an etcd before 3.6 lacks it.
+// Reads the store's quota from /metrics, because etcd before 3.6 does not report it in its status. Returns 0 if the
+// metric is missing.
 std::int64_t quota_in_metrics(Cluster& cluster) {
   constexpr std::string_view name = "\netcd_server_quota_backend_bytes ";
   const std::string page = cluster.get_page("/metrics").body;
@@ -67,8 +73,9 @@ StoreRoom check_store(Cluster& cluster, std::uint64_t added_bytes) {
   const std::int64_t quota = status.dbsizequota() != 0 ? status.dbsizequota() : quota_in_metrics(cluster);
   if (quota <= 0) return {};
   const auto added = static_cast<std::int64_t>(added_bytes);
-  // At its quota etcd stops the writes of all clients. It compares the size of its file, whose pages may be half empty,
-  // and its status lags behind the writes. So a twentieth of the quota is kept free.
+  // When etcd reaches its quota, it rejects the writes of all clients. It compares the quota with the size of its
+  // database file, whose pages may be half empty, and its status lags behind the writes. So 5% of the quota is kept
+  // free.
   const std::int64_t needed =
       cluster.is_etcd()
           ? std::max(status.dbsizeinuse() + 2 * added, status.dbsize() + std::min(added, quota / 20)) + quota / 20

@@ -9,7 +9,8 @@
 namespace whitewater::undo {
 namespace {
 
-// A lock must not come back, and one that is held now is not taken away.
+// Returns true if the key has a lease in either state. An undo skips such keys, because it must neither restore an old
+// lock nor remove one that is held now.
 bool is_leased(const Difference& one) { return one.from.lease != 0 || one.to.lease != 0; }
 
 bool is_within(Scope scope, const Difference& one) {
@@ -35,7 +36,8 @@ Plan plan_of(std::vector<Difference> keys, const State& present, Scope scope, co
     return true;
   };
   std::erase_if(plan.steps, is_left);
-  // The values that the steps overwrite are read once more, so that the file holds none of the keys that stay.
+  // Read the values that the steps overwrite a second time, and save them only now. This keeps the values of untouched
+  // keys out of the plan's file.
   constexpr std::uint64_t not_saved = UINT64_MAX;
   std::vector<State::Wanted> wanted;
   for (std::size_t i = 0; i < plan.steps.size(); ++i) {
@@ -59,7 +61,8 @@ Plan make_plan(const State& present, const State& past, Lineage lineage, const S
     if (&side == &one.to && is_within(scope, one) && !is_leased(one) && !one.from.holds(one.to))
       side.saved_at = save(value);
   };
-  // A presumption that is wrong hides changed keys, so it must not decide which ones are reverted.
+  // If changed keys are to be reverted, do not merely presume that both states share a history. A wrong presumption
+  // would hide keys that have changed.
   if (lineage == Lineage::presumed && scope.reverts_changed) lineage = Lineage::unknown;
   Differences found = compare({present, past, lineage, on_value}, selection);
   Plan plan = plan_of(std::move(found.keys), present, scope, save);

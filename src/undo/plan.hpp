@@ -1,5 +1,6 @@
-// Plan: what an undo writes, what it leaves, in which order it writes, and whether that fits a quota. Pure.
-// A step is a Difference from what the key holds now to what it is to hold.
+// A Plan lists the keys that an undo writes and the keys that it leaves alone. Each step is a Difference from a key's
+// current content to its target content. This file also decides the order of the writes and whether they fit a quota.
+// It does no I/O of its own.
 #pragma once
 
 #include "kv/prefix_use.hpp"
@@ -7,44 +8,47 @@
 
 namespace whitewater::undo {
 
-// Missing keys are always brought back.
+// Selects which kinds of difference an undo reverts. Deleted keys are always restored.
 struct Scope {
   bool reverts_changed = false;
   bool deletes_added = false;
 };
 
 struct Plan {
-  std::vector<Difference> steps;  // ascending
-  // The keys that differ and stay as they are:
-  std::vector<std::string> leased{};     // then or now
-  std::vector<std::string> changed{};    // outside the scope
-  std::vector<std::string> added{};      // the same
-  std::vector<std::string> overtaken{};  // somebody has written them after the change or the plan that is taken back
-  // The keys that were written and then deleted within the revisions that are taken back.
+  std::vector<Difference> steps;  // The writes to perform, sorted by key.
+  // The next four lists hold the keys that differ but that the undo leaves unchanged.
+  std::vector<std::string> leased{};     // Keys that have a lease now or had one in the past state.
+  std::vector<std::string> changed{};    // Modified keys, if Scope::reverts_changed is false.
+  std::vector<std::string> added{};      // New keys, if Scope::deletes_added is false.
+  std::vector<std::string> overtaken{};  // Keys that someone else wrote after the change or plan being undone.
+  // The keys that were written and then deleted within the revisions that are being reverted.
   std::vector<std::string> written_before_delete{};
-  std::vector<std::string> unmatched{};  // the patterns of the selection that match no key
+  std::vector<std::string> unmatched{};  // The selection's patterns that match no key.
 };
 
-// Keeps a value, and returns where.
+// A callback that saves a value in the plan's file and returns its offset.
 using SaveValue = std::function<std::uint64_t(std::string_view)>;
 
-// Divides `keys` into steps and keys that stay, and saves the values that the steps overwrite. The caller has sorted `keys`,
-// filled in both sides of each, and saved the values that are to be written.
+// Divides `keys` into the steps to write and the keys to leave unchanged, and saves the values that the steps will
+// overwrite. The caller must have sorted `keys`, filled in both sides of each, and saved the values to be written.
 [[nodiscard]] Plan plan_of(std::vector<Difference> keys, const State& present, Scope scope, const SaveValue& save);
-// Plans the way back to `past`, and saves both values of each step.
+// Returns a plan that restores the selected keys to their state in `past`. Saves both the current and the target value
+// of each step.
 [[nodiscard]] Plan make_plan(const State& present, const State& past, Lineage lineage, const Selection& selection,
                              Scope scope, const SaveValue& save);
 
-// The steps of a saved plan that are still to do. They are guarded by the present revisions.
+// Returns the steps of a saved plan that remain to be done. Their writes will be conditional on the keys' current
+// revisions.
 [[nodiscard]] Plan rest_of(std::vector<Difference> steps, const State& present);
 
-// First what makes room, so that a plan whose result fits a quota fits it all the way. Then the keys come back as they
-// were created: a namespace before its objects, an owner before its dependents.
+// Returns the steps in the order in which to write them. Steps that free space come first, so that a plan whose result
+// fits a quota never exceeds it on the way. The other keys follow in their original creation order, so that a
+// Kubernetes namespace precedes its objects and an owner precedes its dependents.
 [[nodiscard]] std::vector<const Difference*> write_order(const std::vector<Difference>& steps);
 
-// What a step adds to the store with its history, at least.
+// Returns a lower bound on the bytes that a step adds to the store, including the store's history.
 [[nodiscard]] std::uint64_t added_bytes(const Difference& step);
-// Why this quota would stop the steps; empty: it would not.
+// Returns a message if the steps would exceed the prefix quota `use`, or an empty string if they fit.
 [[nodiscard]] std::string excess_over(const kv::QuotaUse& use, const std::vector<Difference>& steps);
 
 }  // namespace whitewater::undo

@@ -21,7 +21,7 @@ void put_side(base::ByteWriter& writer, const Side& side) {
   writer.bytes({side.digest.data(), side.digest.size()});
 }
 
-// Takes the index from its front, and sums it up.
+// Reads the index of a plan file sequentially, and computes its checksum along the way.
 class IndexReader {
  public:
   IndexReader(const backup::Input& file, std::uint64_t begin) : file_(file), begin_(begin), at_(begin) {}

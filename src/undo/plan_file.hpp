@@ -1,6 +1,6 @@
-// The file in which an undo saves its plan before it writes: each key with the value that it overwrites and the value that
-// it writes. So the undo can be finished or taken back without the history. Pure; little-endian. A file that cannot be
-// used leaves as base::FatalError.
+// The file in which an undo saves its plan before writing anything. It holds each key with its old and its new value,
+// so the undo can be resumed or reverted without the cluster's history. This code does no I/O of its own, and throws
+// base::FatalError for an unusable file. All integers are little-endian.
 //
 // File: the line "whitewater undo", u8 format (1); the values; the index; u64 offset and u32 CRC-32C of the index.
 // Index: u64 cluster id, u64 revision of the point, u64 number of steps; the steps in the order of their keys.
@@ -21,10 +21,10 @@ struct SavedPlan {
 
 class PlanWriter {
  public:
-  // `append` gets the file in pieces.
+  // `append` receives the file's content in consecutive chunks.
   explicit PlanWriter(std::function<void(std::string_view)> append);
 
-  // Returns the value's offset.
+  // Appends a value to the file and returns its offset.
   [[nodiscard]] std::uint64_t add_value(std::string_view value);
   void finish(base::ClusterId cluster, kv::Revision point, const std::vector<Difference>& steps);
 
@@ -37,7 +37,7 @@ class PlanWriter {
 };
 
 [[nodiscard]] SavedPlan read_plan(const backup::Input& file);
-// Replaces `out` with the value, and checks its digest.
+// Reads the saved value of `side` into `out`, and throws if it does not match its digest.
 void read_saved_value(const backup::Input& file, const Side& side, std::string& out);
 
 }  // namespace whitewater::undo

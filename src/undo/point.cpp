@@ -53,7 +53,8 @@ std::chrono::seconds offset_in(const std::string& text, Time time, const LocalCl
   return std::chrono::floor<std::chrono::seconds>(backup::parse_time("2000-01-02 00:00z").value() - *epoch);
 }
 
-// The moments that a date with its time may mean. A local clock shows some times twice, and skips others.
+// Returns the instants that a date and time can mean, or nullopt if `text` cannot be parsed. At a daylight saving
+// change, a local time can mean two instants or none.
 std::optional<std::set<Time>> moments_of(const std::string& text, const LocalClock& clock) {
   if (const auto with_zone = backup::parse_time(text)) return std::set{*with_zone};
   const auto shown = backup::parse_time(text + "z");
@@ -66,7 +67,8 @@ std::optional<std::set<Time>> moments_of(const std::string& text, const LocalClo
   return moments;
 }
 
-// A time without a date means today, even if it is still in the future: the user may have another time zone in mind.
+// Like moments_of(), but also accepts "today", "yesterday", or only a date or a time. A time without a date means
+// today, even if that is in the future, because the user may have another time zone in mind.
 std::optional<std::set<Time>> moments_in(std::string text, const LocalClock& clock) {
   const days back(text.starts_with("yesterday ") ? 1 : 0);
   if (back != days(0) || text.starts_with("today ")) text.erase(0, text.find(' ') + 1);
@@ -78,7 +80,7 @@ std::optional<std::set<Time>> moments_in(std::string text, const LocalClock& clo
 
 }  // namespace
 
-// Commas stand between groups of three digits, so that 1,5 is no revision.
+// Commas are accepted only between groups of three digits, so "1,5" is not a revision.
 std::optional<kv::Revision> parse_revision(std::string text) {
   const bool is_grouped = text.find(',') != std::string::npos;
   for (std::size_t i = 0; is_grouped && i < text.size(); ++i) {

@@ -1,4 +1,5 @@
-// Point: a place in the history as people type it. Pure; the clock and the time zone come in as arguments.
+// A Point is a position in the cluster's history, as a user types it in one of the forms below. The parser does no I/O:
+// the current time and the time zone are passed in.
 //
 //   90210, 90,210                                  a revision
 //   10m, 1h30m, 2d, 10 minutes ago                 a time before now
@@ -25,14 +26,17 @@ using Point = std::variant<kv::Revision, Time, EndOfBackup>;
 
 struct LocalClock {
   Time now;
-  std::function<std::chrono::seconds(Time)> offset_at;  // of the local zone, east of UTC
+  // Returns the local time zone's UTC offset at the given time. It is positive east of UTC.
+  std::function<std::chrono::seconds(Time)> offset_at;
 };
 
-// Reads "90210" or "90,210".
+// Parses a revision number such as "90210" or "90,210".
 [[nodiscard]] std::optional<kv::Revision> parse_revision(std::string text);
-// A point, or why the text is none. The reason continues a sentence that begins with the text.
+// Parses a revision, a time or "end". On failure, returns an error message that is meant to follow the input text, such
+// as "is in the future: ...".
 [[nodiscard]] std::variant<Point, std::string> parse_point(std::string_view text, const LocalClock& clock);
-// Returns "2026-03-01 14:05:00+01:00", in the zone that `typed` ends with, or else in the local one.
+// Formats `time` like "2026-03-01 14:05:00+01:00". It uses the time zone at the end of the user's input `typed`, or the
+// local zone if there is none.
 [[nodiscard]] std::string time_as_typed(Time time, std::string_view typed, const LocalClock& clock);
 
 }  // namespace whitewater::undo

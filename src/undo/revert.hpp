@@ -1,7 +1,9 @@
-// Revert: plans how the changes of some revisions are taken back, as `git revert` does. Pure.
+// Revert plans how to undo the changes of a range of revisions, as `git revert` does for commits. It does no I/O of its
+// own.
 //
-// A key returns to what it held just before its first change among them. A key that they delete returns as it was deleted,
-// so that what others wrote during a slow delete is kept. A key that somebody has written since is left.
+// Each key returns to its value just before its first change in that range. A key that was deleted in the range instead
+// gets the value that it had when it was deleted, which preserves what other clients wrote during a slow delete. A key
+// that someone has written since the range is left unchanged.
 #pragma once
 
 #include <map>
@@ -12,7 +14,8 @@ namespace whitewater::undo {
 
 class Revert {
  public:
-  // With `only`, the changes of the other kinds count as other people's writes.
+  // If `only` is set, only changes of that kind are reverted. Changes of other kinds are treated as writes by other
+  // clients.
   Revert(std::optional<Kind> only, SaveValue save) : only_(only), save_(std::move(save)) {}
 
   // Call this for each change of a selected key in the reverted revisions, oldest first. Returns whether the change will be reverted.
@@ -26,9 +29,10 @@ class Revert {
     kv::Revision created = 0;
   };
   struct Trace {
-    std::optional<Version> latest;  // the key after its newest change; empty before the first one
-    std::optional<Version> target;  // what the key returns to; empty if that is its state in `before`
-    std::optional<Side> result;     // the key after its last reverted change; empty if there is none
+    std::optional<Version> latest;  // The key's state after its latest change, or nullopt before the first.
+    // The state to restore, or nullopt for the key's state before the reverted revisions.
+    std::optional<Version> target;
+    std::optional<Side> result;  // The key's state after its last reverted change, or nullopt if there is none.
     bool is_latest_taken_back = false;
   };
 

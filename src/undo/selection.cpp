@@ -8,7 +8,9 @@
 namespace whitewater::undo {
 namespace {
 
-// Each piece takes its first place, which leaves most room for those behind it. So nothing is tried twice.
+// Returns whether `text` matches the literal `pieces` with a wildcard between each two. If `may_go_on` is true, more
+// text may follow. Each piece is matched at its earliest position, which leaves the most room for the later pieces, so
+// no backtracking is needed.
 bool matches_segment(const std::vector<std::string>& pieces, std::string_view text, bool may_go_on) {
   if (!text.starts_with(pieces.front())) return false;
   text.remove_prefix(pieces.front().size());
@@ -21,8 +23,9 @@ bool matches_segment(const std::vector<std::string>& pieces, std::string_view te
   return may_go_on || text.empty();
 }
 
-// kube-apiserver keeps an object at RESOURCE/NAMESPACE/NAME, and omits the namespace for a cluster-wide one. A custom
-// resource has its group in front, which always has a dot. Services and endpoints have `services` in front.
+// Returns whether the Kubernetes key `path` belongs to the namespace `name`. kube-apiserver stores an object at
+// RESOURCE/NAMESPACE/NAME, and omits the namespace for a cluster-scoped object. The path of a custom resource starts
+// with its API group, which always contains a dot. The paths of services and endpoints start with `services`.
 bool is_in_namespace(std::string_view path, std::string_view name) {
   const auto take_level = [&path] {
     const std::string_view level = path.substr(0, path.find('/'));

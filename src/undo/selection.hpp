@@ -1,4 +1,5 @@
-// Selection: the keys that a command is about, as keys, prefixes and patterns, less the exclusions. Pure.
+// A Selection is the set of keys that a command operates on. It consists of keys, prefixes and wildcard patterns, minus
+// the exclusions. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -7,32 +8,35 @@
 
 namespace whitewater::undo {
 
-// From `begin` on, and before `end`.
+// The half-open range of keys [begin, end).
 struct KeyRange {
   std::string begin;
-  std::string end;  // empty: no end
+  std::string end;  // If this is empty, the range has no upper bound.
   bool operator==(const KeyRange&) const = default;
 };
 
 class Pattern {
  public:
-  // `pieces` are the texts around its stars. A star stands for any bytes but a slash.
+  // `pieces` are the literal parts of the pattern, split at each `*` wildcard. A wildcard matches any bytes except a
+  // slash.
   Pattern(const std::vector<std::string>& pieces, bool is_prefix, std::string text = {});
-  // Matches a namespace of Kubernetes and its objects, except pods, events and leases. `root` ends with a slash.
+  // Returns a pattern that matches a Kubernetes namespace and its objects, except for pods, events and leases. `root`
+  // is the API server's key prefix, and must end with a slash.
   [[nodiscard]] static Pattern of_namespace(const std::string& root, const std::string& name);
 
   [[nodiscard]] bool matches(std::string_view key) const;
-  // Holds every key that matches.
+  // Returns a key range that contains every matching key.
   [[nodiscard]] const KeyRange& range() const { return range_; }
-  // How messages name it.
+  // Returns the text by which messages refer to this pattern.
   [[nodiscard]] const std::string& text() const { return text_; }
 
  private:
-  std::vector<std::vector<std::string>> segments_;  // between the slashes, each as the texts around its stars
+  // The pattern, split at its slashes. Each segment is in turn split into the literal parts around its `*` wildcards.
+  std::vector<std::vector<std::string>> segments_;
   bool is_prefix_;
   KeyRange range_;
   std::string text_;
-  std::string namespace_;  // empty: this is a plain pattern
+  std::string namespace_;  // The Kubernetes namespace to match, or empty for an ordinary pattern.
 };
 
 struct Selection {
@@ -40,7 +44,7 @@ struct Selection {
   std::vector<Pattern> excluded{};
 
   [[nodiscard]] bool matches(std::string_view key) const;
-  // They hold every key that matches. Ascending, and apart.
+  // Returns sorted, disjoint key ranges that together contain every matching key.
   [[nodiscard]] std::vector<KeyRange> ranges() const;
 };
 
@@ -49,7 +53,8 @@ class Coverage {
  public:
   explicit Coverage(const Selection& selection) : selection_(selection), unmatched_(selection) {}
 
-  // Returns whether the key is selected. An exclusion matches only among the keys that would be selected without it.
+  // Records which patterns match `key`, and returns whether the key is selected. An exclusion counts as matched only by
+  // a key that would be selected without it.
   bool see(std::string_view key);
   // Returns the texts of the patterns that no key has matched so far.
   [[nodiscard]] std::vector<std::string> unmatched() const;

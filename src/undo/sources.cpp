@@ -35,14 +35,16 @@ Sources::Sources(Cluster* cluster, const BackupChoice& choice, const Observer& o
   } else {
     open_file(choice);
   }
-  // The members have gone back to older disks, and have given the revisions of that history anew.
+  // A backup moves a history into an "aside" folder when the members have been rolled back to older disks. The live
+  // cluster has since reused those revision numbers, so that history is not its own.
   const std::filesystem::path path = std::filesystem::canonical(choice.path);
   if (backup::is_aside_name((is_folder ? path : path.parent_path()).filename().string())) kinship_ = Kinship::foreign;
   if (is_cluster_a_source()) compare_histories();
 }
 
-// A restored etcd keeps its ids, and so do members that go back to older disks. Both give revisions out again. So the
-// cluster must hold what the backup has received last.
+// Checks that the live cluster and the backup share a history, by verifying that the cluster holds the backup's last
+// changes. Equal cluster ids do not prove that. A restored etcd keeps its ids, as do members that are rolled back to
+// older disks, and both then reuse revision numbers.
 void Sources::compare_histories() {
   cluster_trusted_from_ = backup_->end();
   std::map<std::string_view, Change> newest;
@@ -59,7 +61,9 @@ void Sources::compare_histories() {
     cluster_trusted_from_ = 0;
     if (std::ranges::all_of(keys, is_equal)) return;
   } catch (const Refusal& refusal) {
-    if (!refusal.is(api::Error::future_revision)) return;  // it is compacted, or this user may not read those keys
+    // Any other refusal proves nothing about the history: the revision is compacted, or this user may not read those
+    // keys.
+    if (!refusal.is(api::Error::future_revision)) return;
   }
   kinship_ = Kinship::foreign;
   observer_.on_note(
@@ -152,7 +156,7 @@ Past Sources::state_at(const Point& point) const {
   const auto [revision, doubt] = revision_of(point);
   if (!doubt.empty())
     refuse_source(doubt + ". Give a revision instead; `whitewater history` shows them" + describe_other_clusters(0));
-  // After a restore, the same number may be a revision of both clusters.
+  // After a restore, the same revision number may exist in both the old and the new cluster.
   if (const std::string others = describe_other_clusters(revision); !others.empty() && point == Point(revision)) {
     refuse_source(
         fmt::format("it is not clear which cluster revision {} is of{}. For the current one, add --cluster {}",

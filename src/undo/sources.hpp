@@ -1,5 +1,6 @@
-// Sources: where the past comes from. That is the backup, if one is named. The cluster's own history stands in for what the
-// backup lacks, unless the two have diverged. Blocks the calling thread. A refusal leaves as base::FatalError, with the next step.
+// Sources decides where past states and changes are read from. It prefers the backup, if one is given. The live
+// cluster's history fills in what the backup lacks, unless the two histories have diverged. The methods block the
+// calling thread, and throw base::FatalError with advice for the user if they cannot serve a request.
 #pragma once
 
 #include "undo/backup_source.hpp"
@@ -10,41 +11,45 @@
 namespace whitewater::undo {
 
 struct BackupChoice {
-  std::string path;                        // of a folder or a snapshot file; empty: none
-  std::optional<base::ClusterId> cluster;  // whose history is meant, if not the live one's
+  std::string path;                        // The path of a backup folder or snapshot file, or empty for no backup.
+  std::optional<base::ClusterId> cluster;  // The cluster whose history to read, if it is not the live cluster.
   bool is_of_any_cluster = false;
 };
 
 struct Past {
   std::unique_ptr<State> state;
   kv::Revision revision = 0;
-  std::string origin;                  // for people
-  Lineage lineage = Lineage::unknown;  // with the live cluster
+  std::string origin;                  // A human-readable name of the source of this state.
+  Lineage lineage = Lineage::unknown;  // Whether this state is from the same history as the live cluster.
 };
 
 class Sources {
  public:
-  // Without a cluster there must be a backup. Refuses the backup of another cluster than `choice` means.
+  // If `cluster` is null, `choice` must name a backup. Throws if the backup belongs to a cluster other than the one
+  // that `choice` selects.
   Sources(Cluster* cluster, const BackupChoice& choice, const Observer& observer);
 
-  // Of the history that points refer to.
+  // Returns the newest revision that a user can refer to. This is the live cluster's revision, or the backup's last
+  // revision if the cluster's history is not used.
   [[nodiscard]] kv::Revision last_revision() const {
     return is_cluster_a_source() ? cluster_->revision() : backup_->end();
   }
   [[nodiscard]] Dated revision_of(const Point& point) const;
-  // Refuses a point whose revision is in doubt.
+  // Returns the state of the keys at `point`. Throws if it is uncertain which revision the point means.
   [[nodiscard]] Past state_at(const Point& point) const;
-  // Visits the changes in their order. Returns the parts of the span that no source holds.
+  // Visits the changes to the selected keys within `span`, in revision order. Returns the parts of the span that
+  // neither the backup nor the cluster holds.
   [[nodiscard]] std::vector<Span> read_changes(const Selection& selection, Span span, const VisitChange& visit) const;
-  // Returns a sentence about each other cluster in the backup's folder that has reached `revision`, with the flag for it.
+  // Returns text to append to an error message. It has one sentence for each other cluster in the backup folder that
+  // has reached `revision`, with the --cluster flag that selects it.
   [[nodiscard]] std::string describe_other_clusters(kv::Revision revision) const;
 
  private:
   // How the backup's revisions relate to those of the live cluster.
   enum class Kinship : std::uint8_t {
     same,
-    alike,    // of an etcd with the same members, which may have been restored since
-    foreign,  // another history
+    alike,    // The backup is from an etcd with the same members, which may have been restored since.
+    foreign,  // The backup has a different history than the live cluster.
   };
 
   void open_folder(const BackupChoice& choice);
@@ -57,8 +62,8 @@ class Sources {
   const Observer& observer_;
   std::unique_ptr<BackupSource> backup_;
   Kinship kinship_ = Kinship::same;
-  kv::Revision cluster_trusted_from_ = 0;  // earlier revisions are never read from the cluster
-  base::ClusterId chosen_;                 // among the clusters in the folder
+  kv::Revision cluster_trusted_from_ = 0;  // Revisions before this one are never read from the live cluster.
+  base::ClusterId chosen_;                 // The cluster that was selected from those in the backup folder.
   // The other clusters in the backup's folder, each with its last revision. It is empty if --cluster was given.
   std::vector<std::pair<base::ClusterId, kv::Revision>> others_;
 };

@@ -1,5 +1,5 @@
-// What a cluster and a backup both give: the keys at one revision, and the changes between two. Whatever cannot be read
-// leaves as base::FatalError.
+// The types that are common to reading from a live cluster and from a backup: the keys at one revision, and the changes
+// between two revisions. A read that fails throws base::FatalError.
 #pragma once
 
 #include <functional>
@@ -14,10 +14,11 @@
 
 namespace whitewater::undo {
 
-// Who waits for the work. Its first two functions are called often, and may throw to end the work.
+// Callbacks that report progress and notices to the user. `on_bytes` and `on_count` are called often, and may throw to
+// cancel the work.
 struct Observer {
   backup::Progress on_bytes;
-  backup::Progress on_count;  // the same for keys or revisions
+  backup::Progress on_count;  // Reports progress as a number of keys or revisions.
   std::function<void(const std::string&)> on_note;
 };
 
@@ -25,7 +26,7 @@ class State {
  public:
   struct Wanted {
     std::string_view key;
-    kv::RecordId id;  // as it was listed; zero: it was not
+    kv::RecordId id;  // The record id that list() reported, or zero if the key was not listed.
     std::size_t tag = 0;
   };
   using VisitKey = std::function<void(std::string_view key, kv::RecordId)>;
@@ -33,9 +34,10 @@ class State {
 
   virtual ~State() = default;
 
-  // Visits each selected key with its last change. A key may come again with a later one, or with zero if it is gone.
+  // Visits each selected key with the id of its last change. A key may be visited again with a later id, or with a zero
+  // id if it was deleted.
   virtual void list(const Selection& selection, const VisitKey& visit) const = 0;
-  // Visits those that exist, in any order. It holds few values at a time.
+  // Visits the record of each key in `wanted` that exists, in any order. Only a few values are in memory at a time.
   virtual void read(std::vector<Wanted> wanted, const Visit& visit) const = 0;
   // Returns when a backup received this state, if that is known.
   [[nodiscard]] virtual std::optional<backup::Time> received_at() const { return std::nullopt; }
@@ -46,13 +48,13 @@ inline constexpr std::size_t kind_count = 3;
 
 struct Change {
   kv::Revision revision = 0;
-  std::optional<backup::Time> time;  // at which the backup received it
+  std::optional<backup::Time> time;  // The time at which the backup received the change, if known.
   Kind kind = Kind::added;
   std::string_view key;
   std::string_view value{};
   kv::LeaseId lease = 0;
   kv::Revision created = 0;
-  bool is_late = false;  // the backup was behind, so the change may be much older than `time`
+  bool is_late = false;  // True if the backup was lagging, so that the change may be much older than `time`.
 
   [[nodiscard]] static Change of(kv::Revision revision, const kv::RecordView& record,
                                  std::optional<backup::Time> time = std::nullopt, bool is_late = false) {
@@ -68,7 +70,7 @@ class KeptChange {
  public:
   explicit KeptChange(const Change& change) : change_(change), key_(change.key), value_(change.value) {}
 
-  // The result is valid until this object is moved.
+  // Returns a view of the change, which is valid until this object is moved or destroyed.
   [[nodiscard]] Change get() const {
     Change change = change_;
     change.key = key_;
@@ -82,7 +84,7 @@ class KeptChange {
   std::string value_;
 };
 
-// The revisions after one, up to and including another.
+// The range of revisions (after, until], which excludes `after` and includes `until`.
 struct Span {
   kv::Revision after = 0;
   kv::Revision until = 0;

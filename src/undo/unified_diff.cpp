@@ -14,10 +14,10 @@ namespace {
 using Lines = std::span<const std::string_view>;
 
 constexpr std::size_t context_lines = 3;
-// The search keeps the square of this.
+// The limit on the edits in the search for a minimal diff, whose memory use is quadratic in this number.
 constexpr std::size_t edits_max = 2000;
 
-// Each with its line feed.
+// Splits `text` into lines. Each line keeps its trailing newline.
 std::vector<std::string_view> lines_of(std::string_view text) {
   std::vector<std::string_view> lines;
   while (!text.empty()) {
@@ -27,7 +27,7 @@ std::vector<std::string_view> lines_of(std::string_view text) {
   return lines;
 }
 
-// reached[d][i]: how many lines of `before` d edits can pass, if i of them are removals.
+// reached[d][i] is the largest number of lines of `before` that can be consumed with d edits, i of which are removals.
 using Reached = std::vector<std::vector<std::size_t>>;
 
 bool ends_with_addition(const Reached& reached, std::size_t edits, std::size_t removals) {
@@ -48,7 +48,8 @@ std::string trace_back(const Reached& reached, std::size_t removals) {
   return script;
 }
 
-// A mark for each line of the diff: a blank, a minus or a plus.
+// Returns one character for each line of the diff: a space for an unchanged line, '-' for a removed one and '+' for an
+// added one.
 std::string edit_script(Lines before, Lines after) {
   Reached reached;
   for (std::size_t edits = 0; edits <= edits_max; ++edits) {
@@ -68,7 +69,8 @@ std::string edit_script(Lines before, Lines after) {
   return std::string(before.size(), '-') + std::string(after.size(), '+');
 }
 
-// Tabs and backslashes stay, because texts are full of them.
+// Appends one line of the diff to `out`, with unprintable bytes escaped. Tabs and backslashes are not escaped, because
+// they are common in text.
 void append_line(std::string& out, char mark, std::string_view line, bool marks_open_end) {
   const bool is_open = !line.ends_with('\n');
   if (!is_open) line.remove_suffix(1);
@@ -85,7 +87,7 @@ std::string hunk_range(std::size_t passed, std::size_t count) {
   return count == 1 ? std::to_string(passed + 1) : fmt::format("{},{}", passed + (count == 0 ? 0 : 1), count);
 }
 
-// Behind the hunk with the change at `at`.
+// Returns the position in `script` just after the hunk that contains the change at `at`.
 std::size_t hunk_end(const std::string& script, std::size_t at) {
   while (true) {
     at = std::min(script.find(' ', at), script.size());
@@ -98,7 +100,7 @@ std::size_t hunk_end(const std::string& script, std::size_t at) {
 }  // namespace
 
 std::string unified_diff(std::string_view before, std::string_view after) {
-  // Most values have no line feed at their end. That is worth a remark only where the other one has it.
+  // Most values do not end with a newline, so the diff marks a missing final newline only if the other value has one.
   const bool marks_open_end = before.ends_with('\n') || after.ends_with('\n');
   std::vector<std::string_view> old_lines = lines_of(before);
   std::vector<std::string_view> new_lines = lines_of(after);

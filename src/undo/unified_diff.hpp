@@ -1,4 +1,5 @@
-// The unified diff of two texts, by Myers' algorithm ("An O(ND) Difference Algorithm and Its Variations", 1986). Pure.
+// Computes the unified diff of two texts with Myers' algorithm ("An O(ND) Difference Algorithm and Its Variations",
+// 1986). It does no I/O.
 #pragma once
 
 #include <string>
@@ -6,8 +7,8 @@
 
 namespace whitewater::undo {
 
-// The hunks, with three lines around each change. What a terminal would obey or hide is shown as \xNN. Beyond 2,000
-// changed lines the diff is right, but not the shortest.
+// Returns the hunks of the diff, with three lines of context around each change. Control characters and invisible
+// characters are escaped as \xNN. With more than 2,000 changed lines, the diff is correct but not minimal.
 [[nodiscard]] std::string unified_diff(std::string_view before, std::string_view after);
 
 }  // namespace whitewater::undo

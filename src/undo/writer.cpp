@@ -9,7 +9,8 @@
 namespace whitewater::undo {
 namespace {
 
-// Well within the usual limit of a request, and no long wait for other clients.
+// The size limit of one transaction. It is well below the usual request limit, and small enough not to delay other
+// clients for long.
 constexpr std::size_t batch_bytes_max = 512UL << 10;
 
 etcdserverpb::Compare guard_of(const std::string& key, kv::Revision revision) {
@@ -63,7 +64,8 @@ etcdserverpb::TxnRequest Writer::next_batch() const {
     if (step.to.exists()) {
       etcdserverpb::PutRequest& put = *batch.add_success()->mutable_request_put();
       put.set_key(step.key);
-      put.set_ignore_lease(step.to.lease != 0);  // only `edit` writes a key with a lease
+      // Keep the key's current lease. Only the `edit` command writes a key that has one.
+      put.set_ignore_lease(step.to.lease != 0);
       read_saved_value(values_, step.to, *put.mutable_value());
     } else {
       batch.add_success()->mutable_request_delete_range()->set_key(step.key);
@@ -89,7 +91,9 @@ void Writer::write(const etcdserverpb::TxnRequest& batch) {
       written_.keys += count;
       batch_keys_ = std::min(batch_keys_ + 1, batch_keys_max_);
     } else if (!drop_overtaken(count) && !std::exchange(anchor_, std::nullopt)) {
-      halve_or_leave(count, written_.overtaken);  // a key comes and goes
+      // The conditions failed although no key appears changed, so some key is being created and deleted concurrently.
+      // Halve the batch to isolate that key.
+      halve_or_leave(count, written_.overtaken);
     }
   } catch (const Refusal& refusal) {
     if (!refusal.is_too_large()) throw;
@@ -97,7 +101,8 @@ void Writer::write(const etcdserverpb::TxnRequest& batch) {
   }
 }
 
-// A key that holds what the plan wants was written by an attempt whose answer was lost, or by a second undo.
+// A key that already has its planned content counts as written. Either an attempt whose response was lost or a second
+// undo wrote it.
 bool Writer::drop_overtaken(std::size_t count) {
   const std::vector<const Difference*> steps(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(count));
   std::vector<Difference> now(count);

@@ -1,5 +1,6 @@
-// Writer: carries the steps of a plan out, in transactions that are guarded by the revisions that the plan saw. So each may
-// be sent twice, and two writers do no harm to each other. Blocks the calling thread.
+// Writer executes the steps of an undo plan. Each transaction is conditional on the key revisions that the plan saw, so
+// it can safely be sent twice, and two concurrent writers do not interfere with each other. The methods block the
+// calling thread.
 #pragma once
 
 #include <deque>
@@ -11,29 +12,32 @@
 namespace whitewater::undo {
 
 struct Written {
-  std::uint64_t keys = 0;              // that hold what the plan wants
-  std::vector<std::string> overtaken;  // somebody else has written them since the plan
-  std::vector<std::string> too_large;  // for a request of this cluster
-  kv::Revision revision = 0;           // of the last transaction that was answered
-  bool may_write_again = false;        // a request without an answer could still write after a take-back
+  std::uint64_t keys = 0;              // The number of keys that now have their planned content.
+  std::vector<std::string> overtaken;  // The keys that someone else wrote after the plan was made.
+  std::vector<std::string> too_large;  // The keys whose write exceeds the cluster's request size limit.
+  kv::Revision revision = 0;           // The revision of the last transaction that is known to have succeeded.
+  // True if a request that got no response could still take effect after the user reverts this undo.
+  bool may_write_again = false;
 };
 
 class Writer {
  public:
-  // `values` is the plan's file. All three outlive it.
+  // `values` is the plan's file. `cluster`, `steps` and `values` must outlive this object.
   Writer(Cluster& cluster, const std::vector<Difference>& steps, const backup::Input& values, std::size_t batch_keys);
 
-  // When it throws, written() says how far it got.
+  // Writes all steps. If it throws, written() reports what was done up to then.
   void run();
   [[nodiscard]] const Written& written() const { return written_; }
 
  private:
-  // Of the first steps that wait.
+  // Builds a transaction from the steps at the front of the queue.
   [[nodiscard]] etcdserverpb::TxnRequest next_batch() const;
   void write(const etcdserverpb::TxnRequest& batch);
-  // Throws if etcd has filled up meanwhile, before a write raises its alarm NOSPACE.
+  // Throws if the remaining steps no longer fit into etcd's quota. This stops the undo before a write raises etcd's
+  // NOSPACE alarm.
   void check_room(std::uint64_t batch_bytes);
-  // After a guard has failed. False: all of them hold again.
+  // After a transaction's conditions have failed, rereads the keys of the first `count` steps and drops the steps whose
+  // keys have changed. Returns false if none has changed.
   bool drop_overtaken(std::size_t count);
   void halve_or_leave(std::size_t count, std::vector<std::string>& left);
 
@@ -43,10 +47,11 @@ class Writer {
   std::size_t total_;
   std::size_t batch_keys_max_;
   std::size_t batch_keys_;
-  // The guard "this key does not exist" holds again after a take-back, when a frozen member may still deliver an attempt
-  // that was given up. So each batch also requires that a key of the batch before it is unchanged.
+  // An extra condition for each batch, which requires that a key written by the previous batch is unchanged. A stalled
+  // member may deliver an abandoned attempt after the user has reverted this undo. By then the condition "this key does
+  // not exist" is true again, and alone would not stop that attempt.
   std::optional<etcdserverpb::Compare> anchor_;
-  std::uint64_t unchecked_bytes_left_ = 0;  // what may be written before etcd's quota is checked again
+  std::uint64_t unchecked_bytes_left_ = 0;  // The bytes that may still be written before etcd's quota is checked again.
   Written written_;
 };
 
