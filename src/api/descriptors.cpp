@@ -6,13 +6,14 @@
 #include "base/assert.hpp"
 #include "base/protobuf.hpp"
 
-// A FileDescriptorSet of src/api/proto, as protoc writes it.
+// The serialized FileDescriptorSet that protoc generates from src/api/proto.
 extern const std::string_view whitewater_proto_descriptors;
 
 namespace whitewater::api {
 namespace {
 
-// One message of google/protobuf/descriptor.proto. Its fields are asked for by their numbers there.
+// A view of one encoded message of google/protobuf/descriptor.proto. Fields are looked up by the numbers that they have
+// in that file.
 class Descriptor {
  public:
   explicit Descriptor(std::string_view message) : bytes(message) {}
@@ -67,7 +68,8 @@ struct Described {
   void add_enum(const std::string& scope, const Descriptor& type);
   void add_message(const std::string& scope, const Descriptor& type);
   void add_service(const std::string& scope, const Descriptor& service);
-  // Makes the entry of a type that is described later. A reference to a type begins with a dot.
+  // Returns the message type that `reference` names, and creates an empty entry if the type has not been described yet.
+  // A type reference begins with a dot, which is not part of the name.
   MessageType* message_named(std::string_view reference) { return &messages[std::string(reference.substr(1))]; }
 
   std::vector<DescribedFile> files;
@@ -78,11 +80,11 @@ struct Described {
   std::unordered_map<std::string_view, const Method*> by_path;
 };
 
-// protoc writes a file behind those that it imports.
+// Parses the files in order. protoc writes each file after the files that it imports.
 Described::Described() {
   for (const Descriptor& file : Descriptor(whitewater_proto_descriptors).list(1)) {
     files.push_back({file.name(), file.bytes, {}, {}});
-    // Only clients that ask by reflection need protobuf's own file.
+    // Do not parse protobuf's own file. Only clients that use gRPC reflection need it.
     if (file.name().starts_with("google/")) continue;
     const std::string scope = std::string(file[file_package].bytes) + '.';
     for (const Descriptor& type : file.list(file_enums)) add_enum(scope, type);

@@ -1,5 +1,6 @@
-// Encoded: a message of src/api/proto in protobuf's wire format. Messages that have no struct cross between a gateway and
-// the services in this form, so a gateway needs to know none of them. Plain data.
+// Encoded holds a message of src/api/proto in protobuf's wire format. Messages that have no C++ struct of their own
+// pass between a gateway and the services in this form, so the gateway does not need to know their types. It is plain
+// data.
 #pragma once
 
 #include <string>

@@ -12,10 +12,10 @@ namespace {
 
 using enum GrpcCode;
 
-// In the order of the enumeration; error_row() asserts it.
+// The rows must be in the order of the enum Error, because error_row() uses the error as an index.
 constexpr std::array rows{
     ErrorRow{Error::key_not_provided, invalid_argument, "etcdserver: key is not provided"},
-    // What etcd also says to a transaction with an empty operation.
+    // etcd also returns this error for a transaction that contains an empty operation.
     ErrorRow{Error::key_not_found, invalid_argument, "etcdserver: key not found"},
     ErrorRow{Error::value_provided, invalid_argument, "etcdserver: value is provided"},
     ErrorRow{Error::lease_provided, invalid_argument, "etcdserver: lease is provided"},
@@ -256,7 +256,9 @@ Status to_status(boost::system::error_code error) {
   switch (static_cast<Errc>(error.value())) {
     case Errc::no_leader:
       return to_status(Error::no_leader);
-    case Errc::not_leader:  // nothing was appended, so a retry is as safe as after a cut read
+    // After not_leader, nothing was appended to the log. A retry is therefore as safe as the retry of a read that a
+    // leader change has interrupted.
+    case Errc::not_leader:
     case Errc::leader_changed:
       return to_status(Error::leader_changed);
     case Errc::too_many_requests:
@@ -273,7 +275,8 @@ Status to_status(boost::system::error_code error) {
       return to_status(Error::no_space);
     case Errc::cancelled:
       return to_status(Error::canceled);
-    // The member that forwarded a request cannot know whether the leader got it.
+    // Report an unknown outcome, because a member that forwarded the request cannot know whether the leader received
+    // it.
     case Errc::connection_lost:
       return to_status(Error::timed_out_connection_lost);
     case Errc::wrong_cluster:
@@ -291,7 +294,7 @@ Status to_status(boost::system::error_code error) {
     case Errc::only_copy_damaged:
     case Errc::change_in_progress:
       return {unavailable, std::string(error_row(Error::unhealthy_cluster).message), error.message()};
-    // The other errors concern bytes between members; a client cannot cause them.
+    // The remaining errors concern the protocol between members. A client cannot cause them.
     default:
       return internal_error(error);
   }

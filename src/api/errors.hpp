@@ -1,6 +1,6 @@
-// The one table of refusals: error -> gRPC code -> HTTP status -> etcd's exact message. Clients compare the message, so
-// the strings are API (etcd's v3 API). Used by the JSON gateway now and by gRPC later; pure, no state, any thread.
-// Does not decide which error applies: kv, replica and the reader of requests do.
+// The table that maps each error to its gRPC code, its HTTP status and etcd's exact message. Clients compare the
+// messages, so the strings are part of etcd's v3 API. Both the JSON and the gRPC gateway use the table. It has no
+// state, and any thread may use it. The store, the replica and the request decoder decide which error applies.
 #pragma once
 
 #include <boost/system/error_code.hpp>
@@ -37,12 +37,12 @@ enum class GrpcCode : std::uint8_t {
 inline constexpr std::size_t grpc_code_count = 17;
 
 [[nodiscard]] int http_status(GrpcCode code);
-// "InvalidArgument": the value of the label grpc_code in the metrics.
+// Returns the name of the code, such as "InvalidArgument". The metrics use it as the value of the label grpc_code.
 [[nodiscard]] std::string_view describe(GrpcCode code);
 
-// Every error that etcd's clients know, by its gRPC code.
+// Every error that etcd's clients know, grouped by gRPC code.
 enum class Error : std::uint8_t {
-  // InvalidArgument
+  // These errors have the gRPC code InvalidArgument.
   key_not_provided,
   key_not_found,
   value_provided,
@@ -61,17 +61,17 @@ enum class Error : std::uint8_t {
   old_auth_revision,
   wrong_downgrade_target_format,
   invalid_downgrade_target,
-  // OutOfRange
+  // These errors have the gRPC code OutOfRange.
   compacted,
   future_revision,
   lease_ttl_too_large,
-  // ResourceExhausted
+  // These errors have the gRPC code ResourceExhausted.
   no_space,
   too_many_requests,
-  // NotFound
+  // These errors have the gRPC code NotFound.
   lease_not_found,
   member_not_found,
-  // FailedPrecondition
+  // These errors have the gRPC code FailedPrecondition.
   lease_exists,
   member_id_exists,
   peer_urls_exist,
@@ -96,10 +96,10 @@ enum class Error : std::uint8_t {
   cluster_version_unavailable,
   downgrade_in_progress,
   no_inflight_downgrade,
-  // PermissionDenied, Unauthenticated
+  // These two errors have the gRPC codes PermissionDenied and Unauthenticated, respectively.
   permission_denied,
   invalid_auth_token,
-  // Unavailable
+  // These errors have the gRPC code Unavailable.
   no_leader,
   leader_changed,
   stopped,
@@ -108,9 +108,9 @@ enum class Error : std::uint8_t {
   timed_out_connection_lost,
   timed_out_apply,
   unhealthy_cluster,
-  // DataLoss
+  // This error has the gRPC code DataLoss.
   corrupt_cluster,
-  // Without the prefix "etcdserver: ": what grpc-go itself sends
+  // In etcd, these errors come from grpc-go itself, so their messages lack the prefix "etcdserver: ".
   deadline_exceeded,
   canceled,
 };
@@ -118,15 +118,18 @@ enum class Error : std::uint8_t {
 struct ErrorRow {
   Error error;
   GrpcCode code;
-  std::string_view message;  // with its prefix, as on the wire
+  std::string_view message;  // The message as it is sent, including the prefix "etcdserver: " if it has one.
 };
-[[nodiscard]] std::span<const ErrorRow> error_table();  // in the order of the enumeration
+// Returns one row for each Error, in the order of the enum.
+[[nodiscard]] std::span<const ErrorRow> error_table();
 [[nodiscard]] const ErrorRow& error_row(Error error);
-// Returns the error of the table with whose text `message` ends. etcd's API identifies its errors only by these texts.
+// Returns the Error whose standard message is a suffix of `message`, or nullopt if none matches. etcd's API identifies
+// its errors only by their messages.
 [[nodiscard]] std::optional<Error> decode_error(std::string_view message);
 
-// A refusal on its way to a client. `message` may carry data (sizes, positions), so it owns its text. If it is one of
-// the table's, clients compare it, so any further explanation goes into `reason`, a field that they do not know.
+// An error that is sent to a client. `message` owns its text, because it may include data such as sizes or positions.
+// Clients compare etcd's standard messages exactly, so any further explanation of such a message goes into `reason`,
+// which etcd's clients ignore.
 struct Status {
   GrpcCode code = GrpcCode::ok;
   std::string message;
@@ -136,12 +139,12 @@ struct Status {
 [[nodiscard]] Status to_status(Error error);
 [[nodiscard]] Status to_status(kv::ErrorCode error);
 [[nodiscard]] Status to_status(const kv::OverQuota& refusal);
-// For any error of this process, base::Errc or a system's. An unknown outcome never gets a message that suggests a safe
-// retry: it becomes one of the "request timed out" family.
+// Converts a base::Errc or a system error to a Status. If the outcome of the request is unknown, the result is one of
+// the "request timed out" errors, and never a message that suggests that a retry is safe.
 [[nodiscard]] Status to_status(boost::system::error_code error);
 
-// {"error":"…","code":N,"message":"…"}: the superset of the bodies of etcd 3.5 and 3.6, and "reason" where there
-// is one.
+// Returns the JSON body {"error":"…","code":N,"message":"…"}, which has the fields of both etcd 3.5 and 3.6. The field
+// "reason" is added if the status has a reason.
 [[nodiscard]] std::string encode_error(const Status& status);
 
 [[nodiscard]] HttpAnswer to_answer(const Status& status);

@@ -1,6 +1,6 @@
-// HttpAnswer: a complete HTTP/1.1 answer as a value. Every function of this layer that answers a client returns one;
-// the server layer writes it out and adds what belongs to the connection (Content-Length, Connection, cors_headers()).
-// Pure data, no thread of its own, no knowledge of sockets.
+// HttpAnswer is a complete HTTP/1.1 response as a plain value. Every function of this layer that responds to a client
+// returns one. The server layer writes it to the socket, and adds the headers that belong to the connection
+// (Content-Length, Connection and cors_headers()).
 #pragma once
 
 #include <span>
@@ -11,7 +11,7 @@
 namespace whitewater::api {
 
 struct HttpHeader {
-  std::string_view name;  // always a literal
+  std::string_view name;  // The header's name. It always points to a string literal.
   std::string value;
   bool operator==(const HttpHeader&) const = default;
 };
@@ -23,12 +23,14 @@ inline constexpr std::string_view content_type_metrics = "text/plain; version=0.
 
 struct HttpAnswer {
   int status = 200;
-  std::string_view content_type = content_type_text;  // empty: send no Content-Type
+  // The value of the Content-Type header. If it is empty, the header is not sent.
+  std::string_view content_type = content_type_text;
   std::string body;
-  std::vector<HttpHeader> headers;  // empty on the hot path
+  std::vector<HttpHeader> headers;  // Additional headers. Responses on the hot path have none.
 };
 
-// What etcd adds to every answer of its client port while its list of allowed origins is the default "*".
+// Returns the CORS headers that etcd adds to every response on its client port when its list of allowed origins is the
+// default, "*".
 [[nodiscard]] std::span<const HttpHeader> cors_headers();
 
 }  // namespace whitewater::api

@@ -52,7 +52,8 @@ std::string escape_html(std::string_view text) {
   return out;
 }
 
-// As Go's router does: GET and HEAD get a page with a link, other methods the header alone.
+// Returns a redirect to `path`. As with Go's router, GET and HEAD get a page with a link, and other methods get only
+// the Location header.
 HttpAnswer redirect(std::string_view method, std::string path, const Target& target) {
   if (target.has_query) {
     path += '?';
@@ -86,7 +87,7 @@ Status refuse_unserved(std::string_view rpc) {
 }
 
 MethodOrAnswer route_to_method(std::string_view method, std::string_view target) {
-  // The paths that healthy clients use are found without parsing the target.
+  // As a fast path, look up the target without parsing it. This finds the exact paths that well-behaved clients use.
   if (method == "POST") {
     if (const Method* found = find_method_at(target)) return found;
   }

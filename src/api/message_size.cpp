@@ -10,8 +10,8 @@
 namespace whitewater::api {
 namespace {
 
-constexpr std::size_t tag_bytes = 1;       // of a field numbered up to 15
-constexpr std::size_t long_tag_bytes = 2;  // of one numbered up to 2047
+constexpr std::size_t tag_bytes = 1;       // The size of the tag for field numbers up to 15.
+constexpr std::size_t long_tag_bytes = 2;  // The size of the tag for field numbers from 16 to 2047.
 
 using base::varint_bytes;
 
@@ -20,7 +20,8 @@ std::size_t integer_field(std::int64_t value) {
 }
 template <class Enum>
 std::size_t enum_field(Enum value) {
-  return integer_field(static_cast<std::int64_t>(value));  // a negative number is extended to ten bytes
+  // Protobuf sign-extends a negative enum value to 64 bits, so that it takes ten bytes.
+  return integer_field(static_cast<std::int64_t>(value));
 }
 std::size_t bool_field(bool value) { return value ? tag_bytes + 1 : 0; }
 

@@ -1,4 +1,5 @@
-// The answer of operational endpoints to methods that they do not have: 405 with "Allow", as etcd's. Pure.
+// Builds the response of an operational endpoint to an HTTP method that it does not support. As in etcd, this is status
+// 405 with an "Allow" header.
 #pragma once
 
 #include <string>

@@ -5,7 +5,8 @@
 namespace whitewater::api {
 namespace {
 
-// Small, because each stalled client holds one piece that no share of the memory counts.
+// The approximate size of one encoded piece. It is small because each stalled client holds one piece, which no memory
+// budget accounts for.
 constexpr std::size_t piece_bytes = 512;
 constexpr std::size_t copied_content_bytes_max = 128;
 

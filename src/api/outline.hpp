@@ -1,6 +1,6 @@
-// Outline: an encoded response in which the lists are left out, to be encoded item by item as the client takes them. So
-// a large response is in memory once, and is never encoded in one turn. Pure; it refers to its response, which outlives
-// it.
+// An Outline is an encoded response whose lists are encoded lazily, item by item, as the client reads them. A large
+// response is therefore in memory only once, and is never encoded in a single turn of the event loop. The Outline does
+// no I/O. It refers to the response, which must outlive it.
 #pragma once
 
 #include <cstddef>
@@ -13,27 +13,30 @@ namespace whitewater::api {
 
 class Outline {
  public:
-  // A key or value that is too long to copy. It stands at this offset of the items' bytes.
+  // A reference to a key or value that is too long to copy. Its bytes belong at offset `at` of the encoded items.
   struct Loan {
     std::size_t at;
     std::string_view bytes;
   };
-  // Where items are written.
+  // The destination to which list items are encoded.
   struct Output {
     void append_content(std::string_view content) const;
 
     std::string& bytes;
-    std::vector<Loan>* loans = nullptr;  // null: everything is copied
+    // Collects references to long keys and values instead of copies. If it is null, everything is copied into `bytes`.
+    std::vector<Loan>* loans = nullptr;
   };
   using AppendItem = std::function<void(std::size_t item, Output out)>;
 
   void add_bytes(std::string bytes);
-  // `size_bytes` is what all items take together.
+  // Adds a list of `count` items, which `append` will encode later. `size_bytes` is the encoded size of all items
+  // together.
   void add_list(std::size_t count, std::size_t size_bytes, AppendItem append);
   void add(Outline other);
 
   [[nodiscard]] std::size_t size_bytes() const { return size_bytes_; }
-  // The next piece, valid until the next call; none at the end. It ends behind an item, or before or behind a loan.
+  // Returns the next piece of the encoded response, or an empty view at the end. The piece is valid until the next
+  // call. It ends after a list item, or directly before or after a long key or value that was not copied (a Loan).
   [[nodiscard]] std::string_view next();
 
  private:
@@ -46,11 +49,11 @@ class Outline {
 
   std::vector<List> lists_;
   std::size_t size_bytes_ = 0;
-  std::size_t list_ = 0;  // of the next item
+  std::size_t list_ = 0;  // The index of the list that contains the next item to encode.
   std::size_t item_ = 0;
   std::string written_;
   std::vector<Loan> loans_;
-  std::size_t taken_bytes_ = 0;  // of written_
+  std::size_t taken_bytes_ = 0;  // The number of bytes of `written_` that next() has already returned.
   std::size_t taken_loans_ = 0;
 };
 

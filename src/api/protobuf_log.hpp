@@ -1,4 +1,5 @@
-// libprotobuf writes a line to stderr for each string that is not UTF-8, so any client could flood a member's log.
+// Silences libprotobuf's log. The library writes a line to stderr for each string that is not valid UTF-8, so any
+// client could otherwise flood a member's log.
 #pragma once
 
 namespace whitewater::api {

@@ -15,7 +15,8 @@ namespace {
 
 namespace pb = ::etcdserverpb;
 
-constexpr std::size_t list_elements_max = 32'768;  // the largest --max-txn-ops
+// The limit on the elements of all repeated fields of a request. It equals the largest allowed --max-txn-ops.
+constexpr std::size_t list_elements_max = 32'768;
 
 bool holds_its_fields(const MessageType& type, std::string_view wire, int depth, std::size_t& elements) {
   if (depth > message_depth_max) return false;
@@ -62,8 +63,8 @@ void take(pb::DeleteRangeRequest& from, kv::DeleteRangeRequest& to) {
   to.prev_kv = from.prev_kv();
 }
 
-// The value counts only if it belongs to the field that the target names; a compare without it compares with zero or the
-// empty value.
+// Converts a Compare. Its operand is used only if it is in the field that matches the compare's target. Otherwise the
+// key is compared with zero or with the empty value.
 void take(pb::Compare& from, kv::Compare& to) {
   to.result = static_cast<kv::CompareResult>(from.result());
   to.target = static_cast<kv::CompareTarget>(from.target());
@@ -119,7 +120,7 @@ void take(pb::TxnRequest& from, kv::TxnRequest& to) {
 
 void take(pb::CompactionRequest& from, kv::CompactionRequest& to) { to = {from.revision(), from.physical()}; }
 
-// A filter that this version does not know filters nothing.
+// Converts a WatchCreateRequest. A filter that this version does not know is ignored.
 void take(pb::WatchCreateRequest& from, WatchCreateRequest& to) {
   to.key = std::move(*from.mutable_key());
   to.range_end = std::move(*from.mutable_range_end());
@@ -198,7 +199,8 @@ RequestOrRefusal decode_json_request(const Method& method, std::string_view json
   if (!wire) return wire.error();
   if (wire->size() > bytes_max) return refuse_too_large(wire->size(), bytes_max);
   RequestOrRefusal request;
-  // The codec writes whole fields and valid strings. Only transactions that are nested too deeply do not parse.
+  // from_json() produces only complete fields and valid strings. Parsing can therefore fail only if transactions are
+  // nested too deeply.
   if (!decode_sound(*method.request, *wire, *request)) request = to_status(Error::too_many_operations);
   return request;
 }

@@ -8,7 +8,8 @@
 #include "base/assert.hpp"
 #include "base/protobuf.hpp"
 
-// The field numbers are those of rpc.proto and kv.proto. A test compares the bytes with protobuf's own.
+// The field numbers in this file are those of rpc.proto and kv.proto. A test compares the output with protobuf's own
+// encoding.
 namespace whitewater::api {
 namespace {
 
@@ -49,7 +50,8 @@ void append_event(const HeldEvent& event, const HeldEvent* previous, Output out)
   append_event_fields(event, previous, out);
 }
 
-// Writes a short message at once. The functions below describe each response once, for this writer and for the next.
+// A writer that encodes a short message all at once. The write() functions below are templates, so that one description
+// of each response serves both Appender and Outliner.
 struct Appender {
   void list(std::size_t count, const auto& /*size_of*/, const auto& append) {
     for (std::size_t i = 0; i < count; ++i) append(i, Output{bytes});
@@ -86,7 +88,7 @@ struct Outliner {
     return std::move(outline);
   }
 
-  std::string bytes;  // behind the outline
+  std::string bytes;  // The encoded bytes that follow `outline` and have not been added to it yet.
   Outline outline;
 };
 
@@ -134,11 +136,12 @@ void write(Writer& out, const ResponseHeader& header, const kv::TxnResponse& res
   write_header(out, header, response.header_revision);
   append_field(out.bytes, 2, response.succeeded ? 1 : 0);
   for (const kv::ResponseOp& operation : response.responses) {
-    // The header of an inner response holds the revision alone.
+    // The header of a response inside a transaction contains only the revision.
     const auto write_inner = [&](Writer& inner) {
       std::visit([&](const auto& one) { write(inner, ResponseHeader(), one); }, operation.op);
     };
-    // The alternatives are in the order of the fields of ResponseOp.
+    // The variant's alternatives are in the same order as the fields of ResponseOp, so the index gives the field
+    // number.
     const auto field = static_cast<std::uint32_t>(operation.op.index()) + 1;
     out.message(3, [&](Writer& wrapper) { wrapper.message(field, write_inner); });
   }
@@ -226,7 +229,7 @@ std::string encode_event(const HeldEvent& event, const HeldEvent* previous) {
 }
 
 void append_header(const ResponseHeader& header, std::string& out) {
-  // Four numbers have fewer than 128 bytes, so their length has one.
+  // The header's four integers take fewer than 128 bytes, so its length fits in one byte, which is filled in below.
   append_length(out, 1, 0);
   const std::size_t begin = out.size();
   append_field(out, 1, static_cast<std::int64_t>(header.cluster_id));

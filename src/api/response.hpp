@@ -1,6 +1,7 @@
-// A response on its way from the services to a gateway, and its protobuf. Responses of KV and Watch are the store's own
-// structs. They are written here and not by generated code, which would copy each value once more and cannot write a
-// message in parts. The bytes are those that protobuf makes. Pure; any thread.
+// Defines the responses that the services pass to a gateway, and encodes them as protobuf. KV and Watch responses are
+// the store's own structs. They are encoded by hand, because generated code would copy each value once more and cannot
+// write a message in parts. The bytes are the same as protobuf's. These functions do no I/O, and any thread may call
+// them.
 #pragma once
 
 #include <cstddef>
@@ -17,41 +18,44 @@
 
 namespace whitewater::api {
 
-// The only message of a short answer to RangeStream, which etcd's clients from 3.7 on can ask for.
+// A response to RangeStream that is short enough to be a single message. etcd's clients can call RangeStream since 3.7.
 struct RangeStreamResponse {
   kv::RangeResponse part;
 };
 
-// An Encoded lacks its header. So do EncodedPairs, which have to be read before they are encoded.
+// Any response of the services. The bytes of Encoded and EncodedPairs do not include the response header. EncodedPairs
+// must be read from the store before the response is encoded.
 using Response = std::variant<Encoded, EncodedPairs, kv::RangeResponse, kv::PutResponse, kv::DeleteRangeResponse,
                               kv::TxnResponse, kv::CompactionResponse, RangeStreamResponse, WatchResponse>;
 
-// The answer to a unary call that takes more memory is sent by its outline.
+// A unary response that takes more memory than this is encoded piece by piece, through an Outline.
 inline constexpr std::size_t plain_response_bytes_max = 64UL << 10;
-// Of its keys and values.
+// Returns how much memory the keys and values of the response take.
 [[nodiscard]] std::size_t memory_bytes(const Response& response);
 
-// A long message of a watch comes in several responses.
+// The position of one Response within a message. A long watch message is passed to the gateway as several Responses.
 struct MessagePart {
   bool is_first = true;
-  std::size_t later_bytes = 0;  // in the responses to come
+  std::size_t later_bytes = 0;  // The encoded size of the parts of this message that are still to come.
 };
 [[nodiscard]] MessagePart part_of(const Response& response);
 
-// A response of KV has its own revision in the header. An Encoded gets no header that is all zero: etcd sends some
-// responses without one.
+// Appends the protobuf encoding of the response to `out`. A KV response puts its own revision into the header. For an
+// Encoded response, an all-zero header is omitted, because etcd sends some responses without a header.
 void append_response(const ResponseHeader& header, const Response& response, std::string& out);
-// The same bytes.
+// Returns an Outline that produces the same bytes as append_response(), piece by piece.
 [[nodiscard]] Outline outline_of(const ResponseHeader& header, const Response& response);
 
-// Of WatchResponse.
+// The number of the field `events` in the WatchResponse message.
 inline constexpr std::uint32_t events_field = 11;
-// One Event as a message of its own; `previous` may be null.
+// Encodes one Event as a standalone message. `previous` may be null.
 [[nodiscard]] std::string encode_event(const HeldEvent& event, const HeldEvent* previous);
 
-// A range response whose pairs are never in memory together is its header, each pair, and its end.
+// Appends the response header. To encode a range response without holding all its pairs in memory, call
+// append_header(), then put_range_pair() for each pair, then append_range_end().
 void append_header(const ResponseHeader& header, std::string& out);
-// `to` has room for range_pair_bytes(pair); `value` has the size that `pair` states.
+// Writes one pair of a range response to `to`, which must have room for range_pair_bytes(pair). `value` must have the
+// size that `pair` states.
 void put_range_pair(char* to, const kv::PairHead& pair, std::string_view value);
 void append_range_end(const kv::RangeResponse& response, std::string& out);
 

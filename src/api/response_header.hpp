@@ -1,5 +1,5 @@
-// ResponseHeader: what etcd puts in front of every response (etcd's v3 API). Filled by the server layer once per
-// answer. Plain data.
+// ResponseHeader is the header that begins every response of etcd's v3 API. The server layer fills it in once for each
+// response. It is plain data.
 #pragma once
 
 #include <cstdint>
@@ -8,9 +8,11 @@ namespace whitewater::api {
 
 struct ResponseHeader {
   std::uint64_t cluster_id = 0;
-  std::uint64_t member_id = 0;  // the member that answers
-  std::int64_t revision = 0;  // the store's current revision; responses of kv carry their own, which is printed instead
-  std::uint64_t raft_term = 0;  // never goes backwards on one member: Patroni discards answers by it
+  std::uint64_t member_id = 0;  // The id of the member that sends the response.
+  // The store's current revision. A KV response carries its own revision, which is sent instead.
+  std::int64_t revision = 0;
+  // The Raft term. It never decreases on one member, because Patroni discards responses with an older term.
+  std::uint64_t raft_term = 0;
   bool operator==(const ResponseHeader&) const = default;
 };
 

@@ -1,4 +1,5 @@
-// What a member answers to GET /whitewater/restore: whether it takes restored data. One line of text. Pure.
+// The response of a member to GET /whitewater/restore. It is one line of text that states whether the member accepts
+// restored data. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -12,15 +13,18 @@ namespace whitewater::api {
 
 inline constexpr std::string_view restore_path = "/whitewater/restore";
 inline constexpr std::string_view changes_path = "/whitewater/changes";
-// Posted in place of restored data, which never begins so: the member is to wait no longer.
+// A client posts this body instead of restored data to make the member stop waiting and start empty. Restored data
+// never begins with these bytes.
 inline constexpr std::string_view start_empty_body = "start empty\n";
 
 struct RestoreState {
   enum class Phase : std::uint8_t { not_waiting, waiting, restored, member };
   Phase phase = Phase::not_waiting;
-  std::string origin;  // of the restored data
-  std::uint64_t founders =
-      0;  // that the member waits for; zero: not stated. With the query "founders=1" it is the whole answer
+  // `origin` is the hash that identifies the restored data. `founders` is the number of initial members that this
+  // member waits for, or zero if no number is stated. With the query "founders=1", the response contains only that
+  // number.
+  std::string origin;
+  std::uint64_t founders = 0;
 };
 
 inline constexpr std::array<std::string_view, 4> restore_phase_names{"not-waiting", "waiting", "restored", "member"};

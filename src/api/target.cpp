@@ -5,7 +5,7 @@
 namespace whitewater::api {
 namespace {
 
-// Items that a query may have; the rest is not looked at.
+// The limit on the number of items in a query. Further items are ignored.
 constexpr std::size_t query_items_max = 64;
 
 std::optional<std::string> decode_percent(std::string_view text, bool is_query) {
@@ -60,7 +60,8 @@ std::string clean_path(std::string_view path) {
     const std::size_t end = std::min(path.find('/', at), path.size());
     const std::string_view part = path.substr(at, end - at);
     at = end + 1;
-    ends_in_slash = end < path.size();  // a final "." or ".." leaves no slash, as in Go's path.Clean
+    // As with Go's path.Clean, a final "." or ".." leaves no trailing slash.
+    ends_in_slash = end < path.size();
     if (part.empty() || part == ".") continue;
     if (part == "..") {
       clean.resize(clean.empty() ? 0 : clean.rfind('/'));

@@ -9,8 +9,8 @@
 namespace whitewater::api {
 namespace {
 
-// These follow the JSON encoder, and a test holds them to it.
-// "name":VALUE and the comma or the brace behind it.
+// Returns the size of "name":VALUE, including the comma or brace after it. This function and the following ones must
+// agree with the JSON encoder, which a test verifies.
 constexpr std::size_t json_field(std::string_view name, std::size_t value_bytes) {
   return name.size() + value_bytes + 4;
 }
@@ -26,7 +26,7 @@ std::size_t json_content(std::string_view name, std::string_view content) {
   return content.empty() ? 0 : json_field(name, base64_size_bytes(content.size()) + 2);
 }
 
-// Without a field it still has two braces.
+// Returns the size of a JSON object whose fields take `fields_bytes`. An object without fields still has two braces.
 std::size_t json_object(std::size_t fields_bytes) { return 1 + std::max<std::size_t>(fields_bytes, 1); }
 
 std::size_t json_pair(std::string_view name, const kv::KeyValue& pair) {

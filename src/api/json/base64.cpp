@@ -9,7 +9,8 @@ namespace {
 
 constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-// The low six bits of an entry are the value. The flags say which alphabet the character belongs to.
+// Flags in the entries of the decode table, which record the alphabet that a character belongs to. The low six bits of
+// an entry are the character's value.
 constexpr std::uint16_t standard_only = 0x100;
 constexpr std::uint16_t url_safe_only = 0x200;
 constexpr std::uint16_t invalid = 0x400;
@@ -28,7 +29,7 @@ constexpr auto decode_table = make_decode_table();
 
 std::uint32_t lookup(char c) { return decode_table[static_cast<unsigned char>(c)]; }
 
-// `text` holds no padding; its length is not 1 modulo 4.
+// Decodes `text`, which must have no padding. Its length modulo 4 must not be 1.
 bool decode_unpadded(std::string_view text, std::string& out) {
   out.resize(text.size() / 4 * 3 + (text.size() % 4 == 0 ? 0 : text.size() % 4 - 1));
   std::uint32_t flags = 0;
@@ -68,7 +69,7 @@ bool decode_in_one_line(std::string_view text, bool is_padded, std::string& out)
   return decode_unpadded(text, out);
 }
 
-// The two characters of any twelve bits: half as many steps as one character at a time.
+// Maps each 12-bit value to its two base64 characters. With this table, encoding needs half as many lookups.
 constexpr auto character_pairs = [] {
   std::array<std::array<char, 2>, 4096> pairs{};
   for (std::size_t bits = 0; bits < pairs.size(); ++bits) pairs[bits] = {alphabet[bits >> 6], alphabet[bits & 63]};

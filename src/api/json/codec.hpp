@@ -1,6 +1,7 @@
-// The one JSON codec of the API: from JSON to protobuf's wire format and back, for any message of src/api/proto. It
-// follows etcd's gateway: both spellings of a name are read and the .proto's is written, 64-bit numbers are strings,
-// bytes are base64, and zero values are left out. Pure, any thread. It does not judge the meaning of a message.
+// The API's JSON codec, which converts any message of src/api/proto between JSON and protobuf's wire format. It behaves
+// like etcd's gateway. It accepts both spellings of a field name, and writes the one from the .proto file. 64-bit
+// numbers are strings, bytes are base64, and zero values are omitted. The codec does not validate what a message means.
+// It does no I/O, and any thread may use it.
 #pragma once
 
 #include <boost/container/small_vector.hpp>
@@ -15,41 +16,45 @@
 
 namespace whitewater::api {
 
-// Levels of objects and arrays in a text. 128 nested transactions, more than any valid request, need 386.
+// The limit on the nesting depth of JSON objects and arrays. 128 nested transactions, which is more than any valid
+// request has, need 386 levels.
 inline constexpr std::size_t json_depth_max = 512;
-// Elements of all lists of a request together. Far over the usual limit on transactions: it bounds what a body full of
-// empty operations can allocate.
+// The limit on the total number of elements in all lists of a request. It is far above the usual limit on operations in
+// a transaction. Its purpose is to bound the memory that a body full of empty operations can allocate.
 inline constexpr std::size_t request_elements_max = 16'384;
 
-// The message that `json` begins with; what follows it is ignored, and an empty text is an empty message. Unknown fields
-// are skipped. Duplicates and second members of a oneof are refused, as invalid arguments.
+// Converts the message at the start of `json` to protobuf's wire format. Any text after the message is ignored, and an
+// empty text is an empty message. Unknown fields are skipped. A duplicate field or a second member of a oneof is
+// rejected with InvalidArgument.
 [[nodiscard]] boost::system::result<std::string, Status> from_json(const MessageType& type, std::string_view json,
                                                                    std::size_t elements_max = request_elements_max);
 
-// `wire` is a message that this program has written: the elements of a list stand together, and no field is unknown.
+// Converts a protobuf message to JSON. `wire` must have been encoded by this program, so that the elements of each list
+// are contiguous and no field is unknown.
 [[nodiscard]] std::string to_json(const MessageType& type, std::string_view wire);
 
-// to_json() for a message that comes in pieces, and is never in memory as a whole.
+// The streaming form of to_json(), for a message that arrives in pieces and is never in memory all at once.
 class JsonEncoder {
  public:
-  // The message's text is appended to `before`.
+  // The encoder appends the message's JSON to the text in `before`.
   explicit JsonEncoder(const MessageType& type, std::string before = {});
 
-  // Takes bytes from `piece` until it is empty or text() has about `text_bytes_max`. A piece ends between two fields, at
-  // any depth, or behind the length of a field.
+  // Consumes and encodes bytes from `piece` until it is empty or text() has grown to about `text_bytes_max`. A piece
+  // must end either between two fields, at any depth, or directly after the length of a field.
   void add(std::string_view& piece, std::size_t text_bytes_max = std::numeric_limits<std::size_t>::max());
-  // Between two pieces: one value of a field of the outermost message, which is JSON already.
+  // Adds one value, which is already in JSON, to a field of the outermost message. Call it only between two pieces.
   void add_text(const FieldType& field, std::string_view json);
-  // Behind the last piece.
+  // Completes the JSON text. Call it after the last piece.
   void end();
-  // What has been encoded. The caller may take from it at any time.
+  // Returns the JSON that has been produced so far. The caller may remove text from it at any time.
   [[nodiscard]] std::string& text() { return text_; }
 
  private:
   struct Level {
     const MessageType* type;
-    std::uint64_t end;                // as position_
-    const FieldType* last = nullptr;  // field of this message
+    // The offset at which this message ends, counted like `position_`.
+    std::uint64_t end;
+    const FieldType* last = nullptr;  // The field of this message that was written last.
   };
 
   void add_field(std::string_view& piece);
@@ -59,8 +64,9 @@ class JsonEncoder {
 
   std::string text_;
   boost::container::small_vector<Level, 6> levels_;
-  std::uint64_t position_ = 0;          // in the message
-  const FieldType* content_ = nullptr;  // the field whose content comes next
+  std::uint64_t position_ = 0;  // The number of protobuf bytes consumed so far.
+  // The field whose length has been read and whose content comes next, or null if there is no such field.
+  const FieldType* content_ = nullptr;
   std::uint64_t content_end_ = 0;
 };
 

@@ -16,7 +16,7 @@ namespace {
 using Kind = FieldType::Kind;
 using Token = JsonReader::Kind;
 
-// Unicode's white space (the property White_Space), as Go's TrimSpace knows it.
+// Returns whether `text` ends in a character with Unicode's White_Space property, which is what Go's TrimSpace removes.
 bool ends_in_space(std::string_view text) {
   constexpr std::string_view ascii = " \t\n\v\f\r";
   if (ascii.find(text.back()) != std::string_view::npos) return true;
@@ -24,14 +24,15 @@ bool ends_in_space(std::string_view text) {
                                        "\xe2\x80\xaf", "\xe2\x81\x9f", "\xe3\x80\x80"}) {
     if (text.ends_with(space)) return true;
   }
-  // U+2000 to U+200A
+  // Check for the space characters U+2000 to U+200A.
   if (text.size() < 3 || text.substr(text.size() - 3, 2) != "\xe2\x80") return false;
   const auto last = static_cast<unsigned char>(text.back());
   return last >= 0x80 && last <= 0x8a;
 }
 
-// A number in a string may be followed by what cannot continue a number, as in "5,": Go's reader takes the first token.
-// White space at either end is refused all the same.
+// Parses an integer that is written as a JSON string. Go's reader takes only the first token, so the number may be
+// followed by text that cannot continue a number, as in "5,". White space at either end of the string is still
+// rejected.
 std::optional<std::int64_t> integer_of_string(std::string_view text) {
   const auto continues_a_number = [](char c) {
     return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-' || c == '+' ||
@@ -43,10 +44,10 @@ std::optional<std::int64_t> integer_of_string(std::string_view text) {
   return integer_of_number(text.substr(0, length));
 }
 
-// Nothing when the field's type cannot hold the number.
+// Parses an integer for a field of type `kind`. Returns nullopt if the text is not an integer that fits that type.
 std::optional<std::int64_t> integer_for(Kind kind, std::string_view text, bool is_string) {
   if (kind == Kind::uint64) {
-    // Ids use all 64 bits: plain digits, as a number or in a string.
+    // Ids use all 64 bits, so parse them as unsigned. Only plain digits are accepted, as a JSON number or in a string.
     std::uint64_t value = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
     if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
@@ -95,10 +96,10 @@ class Decoder {
   }
 
  private:
-  // The length of an inner message is known only at its end. To insert it then would move a deep message once for each
-  // level around it, so all are inserted in one pass.
+  // The length prefix of a nested message, which is known only when that message ends. Inserting it at that moment
+  // would move a deeply nested message once for each enclosing level, so all prefixes are inserted in one final pass.
   struct Length {
-    std::size_t at;  // in wire_
+    std::size_t at;  // The offset in `wire_` at which the prefix belongs.
     std::size_t size_bytes;
   };
 
@@ -118,7 +119,7 @@ class Decoder {
 
   bool read_message(const MessageType& type) {
     WW_ASSERT(type.fields.size() <= 64);
-    std::uint64_t seen = 0;  // a bit for each field
+    std::uint64_t seen = 0;  // One bit for each field of the type, set once the field has been read.
     std::vector<std::string_view> oneofs;
     std::string_view name;
     if (!in_.begin_object()) return false;
@@ -166,7 +167,7 @@ class Decoder {
     if (field.kind == Kind::string) return write(field, text);
     if (field.kind == Kind::bytes) return decode_base64(text, bytes_) ? write(field, bytes_) : refuse(field);
     if (field.kind == Kind::enumeration && token == Token::string) {
-      // An unknown name leaves the field unset. An undeclared number is kept, for the service to judge.
+      // An unknown enum name leaves the field unset. An undeclared enum number is kept, and the service validates it.
       const auto value = std::ranges::find(field.values, text, &EnumValue::name);
       return value == field.values.end() || write(field, value->number);
     }
@@ -185,7 +186,8 @@ class Decoder {
     return true;
   }
 
-  // A zero is written only where protobuf writes it, because etcd's limits count the bytes of the message.
+  // Returns whether protobuf encodes this field even if its value is zero. The decoder must do the same, because etcd's
+  // limits apply to the encoded size.
   static bool keeps_zero(const FieldType& field) { return field.is_repeated || !field.oneof.empty(); }
   bool write(const FieldType& field, std::int64_t integer) {
     if (integer == 0 && !keeps_zero(field)) return true;
@@ -206,9 +208,9 @@ class Decoder {
   JsonReader in_;
   std::size_t elements_max_;
   std::size_t elements_ = 0;
-  std::string wire_;  // without the lengths of inner messages
+  std::string wire_;  // The protobuf output so far, without the length prefixes of nested messages.
   std::vector<Length> lengths_;
-  std::size_t lengths_bytes_ = 0;  // of those whose message has ended
+  std::size_t lengths_bytes_ = 0;  // The total size of the length prefixes of the nested messages that have ended.
   std::string bytes_;
 };
 

@@ -12,7 +12,7 @@
 namespace whitewater::api {
 namespace {
 
-// Names, quotes and digits of a header and one pair.
+// The typical size of the field names, quotes and digits in a response with a header and one key-value pair.
 constexpr std::size_t usual_overhead_bytes = 320;
 
 inline std::uint64_t take_number(std::string_view& piece) {
@@ -110,7 +110,7 @@ void JsonEncoder::add_content(std::string_view& piece, std::size_t text_bytes_ma
   WW_ASSERT_MSG(content_end_ - position_ <= piece.size(), "no piece ends within the content of a field");
   std::string_view content = piece.substr(0, content_end_ - position_);
   if (content_->kind == FieldType::Kind::bytes) {
-    // Base64 can be continued behind any three bytes.
+    // Encode only as much as fits. Base64 output can be split after any multiple of three input bytes.
     const std::size_t room_bytes = text_bytes_max - std::min(text_bytes_max, text_.size());
     content = content.substr(0, (room_bytes / 4 + 1) * 3);
     append_base64(text_, content);

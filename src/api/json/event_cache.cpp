@@ -9,7 +9,8 @@
 namespace whitewater::api {
 namespace {
 
-// The map's node, and the event's allocation, which a weak pointer holds on to.
+// The estimated memory of an entry apart from its text. It covers the map's node and the event's allocation, which the
+// weak pointer keeps from being freed.
 constexpr std::size_t entry_overhead_bytes = 384;
 
 }  // namespace
@@ -29,7 +30,8 @@ std::string_view JsonEventCache::text_of(const SharedEvent& event, const HeldEve
   WW_ASSERT(event_size_bytes(*event, previous) <= event_bytes_max);
   std::string text = to_json(*field_.message, encode_event(*event, previous));
   const std::size_t bytes = entry_overhead_bytes + text.capacity();
-  // The watchers of an event are served at about the same time, so starting anew costs few second encodings.
+  // Clear the whole cache when it is full. All watchers of an event are served at about the same time, so few events
+  // have to be encoded again.
   if (held_bytes_ + bytes > bytes_max) {
     entries_.clear();
     held_bytes_ = 0;

@@ -1,5 +1,6 @@
-// JsonEventCache: the JSON of the events that were sent last, so that an event with many watchers is encoded once. It
-// keeps no event alive. Pure; one for each thread that encodes, so events need no lock.
+// JsonEventCache holds the JSON of recently sent watch events, so that an event with many watchers is encoded only
+// once. It does not keep the events alive, and does no I/O. Each encoding thread has its own cache, so the events need
+// no lock.
 #pragma once
 
 #include <array>
@@ -17,21 +18,24 @@ namespace whitewater::api {
 class JsonEventCache {
  public:
   static constexpr std::size_t bytes_max = 1UL << 20;
-  // In protobuf. A longer event would push out too many others.
+  // The largest event that may be cached, measured in protobuf encoding. A larger event would evict too many others.
   static constexpr std::size_t event_bytes_max = bytes_max / 4;
 
   JsonEventCache();
 
-  // The list of a WatchResponse that the texts are elements of.
+  // Returns the field `events` of WatchResponse. Each cached text is one element of that list.
   [[nodiscard]] const FieldType& field() const { return field_; }
-  // Valid until the next call. `previous` is null, or what the event has replaced.
+  // Returns the JSON of the event, which is valid until the next call. `previous` is the pair that the event replaced,
+  // or null.
   [[nodiscard]] std::string_view text_of(const SharedEvent& event, const HeldEvent* previous);
   [[nodiscard]] std::size_t held_bytes() const { return held_bytes_; }
 
  private:
   struct Entry {
-    std::weak_ptr<const HeldEvent> event;  // once it has expired, another event may have the same address
-    std::array<std::string, 2> texts;      // without and with the previous pair; empty until it is asked for
+    // Detects a stale entry. After the event has been destroyed, another event may have the same address.
+    std::weak_ptr<const HeldEvent> event;
+    // The event's JSON without and with its previous pair. Each text is empty until it is first requested.
+    std::array<std::string, 2> texts;
   };
 
   const FieldType& field_;

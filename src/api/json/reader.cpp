@@ -10,7 +10,8 @@ namespace {
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-// Bytes that a string may hold as they are: printable ASCII without quote and backslash.
+// Builds a table of the bytes that a JSON string may contain without further checks. These are the printable ASCII
+// characters other than the quote and the backslash.
 constexpr std::array<bool, 256> make_plain_table() {
   std::array<bool, 256> table{};
   for (int c = 0x20; c < 0x80; ++c) table[static_cast<std::size_t>(c)] = c != '"' && c != '\\';
@@ -36,13 +37,12 @@ void append_code_point(std::string& out, std::uint32_t c) {
   }
 }
 
-// The parts of a JSON number: significant digits as integer and fraction, without leading zeros of the one and trailing
-// zeros of the other.
+// The parts of a JSON number. `integer` has no leading zeros, and `fraction` has no trailing zeros.
 struct NumberParts {
   bool is_negative = false;
   std::string_view integer;
   std::string_view fraction;
-  std::string_view exponent;  // with its sign, without the "e"
+  std::string_view exponent;  // The exponent without the "e". It includes the sign if it is negative.
 };
 
 NumberParts split_number(std::string_view number) {
@@ -94,9 +94,11 @@ std::size_t number_length(std::string_view text) {
 }
 
 std::optional<std::int64_t> integer_of_number(std::string_view number) {
-  constexpr std::int64_t digits_max = 20;  // protobuf's bound before it writes an exponent's zeros out
+  // Protobuf rejects a number that has more digits than this when its exponent is written out as zeros.
+  constexpr std::int64_t digits_max = 20;
   const NumberParts parts = split_number(number);
-  if (parts.integer.empty() && parts.fraction.empty()) return 0;  // whatever the exponent
+  // A zero mantissa gives zero, whatever the exponent is.
+  if (parts.integer.empty() && parts.fraction.empty()) return 0;
   std::int32_t exponent = 0;
   if (!parts.exponent.empty()) {
     const auto [end, error] =
@@ -295,7 +297,7 @@ bool JsonReader::append_escape() {
   std::uint32_t unit = 0;
   if (!read_hex4(unit)) return false;
   if (unit >= 0xd800 && unit < 0xe000) {
-    // Half a surrogate pair is no character; protobuf refuses it even in a field that is ignored.
+    // Half of a surrogate pair is not a character. Protobuf rejects it even in a field that it ignores.
     std::uint32_t low = 0;
     if (unit >= 0xdc00 || !text_.substr(at_).starts_with("\\u")) return fail("unpaired surrogate in a string");
     at_ += 2;
@@ -334,7 +336,8 @@ bool JsonReader::read_boolean(bool& value) {
 
 bool JsonReader::take_null() {
   if (peek() != Kind::null) return false;
-  return read_literal("null");  // a failure is noticed by the next read of a member
+  // If the literal is misspelt, the next call of next_member() notices the failure.
+  return read_literal("null");
 }
 
 bool JsonReader::skip_value() {

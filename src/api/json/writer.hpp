@@ -1,5 +1,6 @@
-// JsonWriter: appends compact JSON to a string, in protobuf's mapping where asked (bytes as base64, zero values left
-// out). Lives on the caller's stack; knows no message. Numbers are printed without a locale.
+// JsonWriter appends compact JSON to a string. Its *_field functions follow protobuf's JSON mapping, in which bytes are
+// base64 and zero values are omitted. Numbers are printed independently of the locale. The writer lives on the caller's
+// stack and knows no message types.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,7 @@ class JsonWriter {
   JsonWriter& end_object() { return close('}'); }
   JsonWriter& begin_array() { return open('['); }
   JsonWriter& end_array() { return close(']'); }
-  // `name` is a literal without characters that need an escape.
+  // Writes the name of an object member. `name` must be a literal that needs no escaping.
   JsonWriter& key(std::string_view name) {
     separate();
     out_ += '"';
@@ -27,17 +28,18 @@ class JsonWriter {
     needs_comma_ = false;
     return *this;
   }
-  JsonWriter& string(std::string_view text);  // bytes that are not UTF-8 become U+FFFD
+  // Writes an escaped string. Bytes that are not valid UTF-8 are replaced by U+FFFD.
+  JsonWriter& string(std::string_view text);
   JsonWriter& boolean(bool value) { return raw(value ? "true" : "false"); }
   JsonWriter& number(std::uint64_t value);
-  // `text` is a JSON value already.
+  // Writes `text` unchanged. It must already be a JSON value.
   JsonWriter& raw(std::string_view text) {
     separate();
     out_ += text;
     return *this;
   }
 
-  // Fields of a protobuf message: nothing when the value is the type's zero.
+  // These functions write a field of a protobuf message. They write nothing if the value is its type's zero value.
   void bool_field(std::string_view name, bool value) {
     if (value) key(name).raw("true");
   }
