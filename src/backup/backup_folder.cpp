@@ -42,7 +42,8 @@ void BackupFolder::reopen() {
   const std::string& path = directory_.name();
   open_.reset();
   if (!is_at(lock_, path + "/lock")) {
-    // An unmounted volume leaves an empty folder on another disk, where nobody would look for the backup.
+    // Refuse to continue if the volume was unmounted. That leaves an empty folder on another disk, where nobody would
+    // look for the backup.
     if (device_of(path) != device_ && (!stamp_of(path) || catalog().files().empty())) {
       throw base::FatalError(base::ExitCode::disk,
                              "the volume of " + path + " is gone. Mount it again, or restart the backup to begin anew");
@@ -93,7 +94,8 @@ Cursor BackupFolder::recover() {
   return end;
 }
 
-// An own write would hide what another process has done to the file since the last one.
+// Checks that no other process has changed the open file. This must happen before each write, because the write would
+// hide such a change.
 void BackupFolder::check_open_file() const {
   const auto known = stamps_.find(open_name_.name());
   const auto found = stamp_of(path_of(open_name_));
@@ -114,7 +116,9 @@ void BackupFolder::append(Time now, const Increment& increment, std::string_view
     open_->append(frame_increment(now, encoded));
     if (!increment.has_more) open_->sync();
   } catch (const base::FatalError&) {
-    note(open_name_);  // or the torn end would pass for interference, which holds retention up
+    // Record the state after the failed write. Otherwise the torn end would look like a change by another process,
+    // which would block the deletion of expired files.
+    note(open_name_);
     throw;
   }
   note(open_name_);
@@ -139,7 +143,8 @@ void BackupFolder::add_full(OutputFile& part, const BackupFile& full) {
   note(full);
 }
 
-// The oldest go first, so that after a stop in between the folder still ends there, and the next start moves the rest.
+// Moves the oldest files first. If the process stops halfway, the folder's history still ends at `end`, and the next
+// start moves the remaining files.
 std::string BackupFolder::set_aside(const Cursor& end) {
   std::string aside = directory_.name() + "/" + aside_name(end);
   (void)lock_folder(aside);
@@ -152,11 +157,11 @@ std::string BackupFolder::set_aside(const Cursor& end) {
   return aside;
 }
 
-// The oldest go first, so that a stop in between leaves no snapshot without the increments that follow it.
+// Deletes the oldest files first, so that a stop halfway never leaves a snapshot without the increments that follow it.
 std::size_t BackupFolder::delete_expired(const Retention& retention) {
   const std::vector<BackupFile> expired = catalog().expired(retention);
   if (expired.empty()) return 0;
-  // The verified snapshot may have been damaged a moment ago.
+  // Check the files again before deleting any, because another process may have just damaged the verified snapshot.
   check_untouched();
   std::size_t deleted = 0;
   for (const BackupFile& file : expired) {

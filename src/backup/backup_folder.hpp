@@ -1,6 +1,6 @@
-// BackupFolder: the writing side of a continuous backup's folder (catalog.hpp). Holds its lock, appends increments,
-// deletes what has expired, and notices what others do to the files. Blocks the calling thread. A stop at any moment is
-// made good by the next start.
+// BackupFolder writes the folder of a continuous backup (catalog.hpp). It holds the folder's lock, appends increments,
+// deletes expired files, and detects changes that other processes make to the files. It blocks the calling thread. The
+// process may stop at any moment, and the next start recovers the folder.
 #pragma once
 
 #include <map>
@@ -12,43 +12,49 @@
 
 namespace whitewater::backup {
 
-// Another process has changed the folder, so what was verified before is not any more. Call reopen() and recover().
+// Thrown when another process has changed the backup folder, so that earlier verification no longer holds. The caller
+// must then call reopen() and recover().
 struct Interference : base::FatalError {
   explicit Interference(const std::string& what) : FatalError(base::ExitCode::disk, what) {}
 };
 
 class BackupFolder {
  public:
-  // Refuses while another backup writes there: base::FatalError (data_directory).
+  // Opens and locks the folder. Throws base::FatalError (data_directory) if another backup is writing to it.
   explicit BackupFolder(std::string path);
 
   [[nodiscard]] const Directory& directory() const { return directory_; }
   [[nodiscard]] Catalog catalog() const { return Catalog(directory_.list()); }
   [[nodiscard]] std::string path_of(const BackupFile& file) const { return directory_.name() + "/" + file.name(); }
-  // Where a full snapshot is written until it is verified.
+  // Returns the path of the temporary file that holds a full snapshot until it has been verified.
   [[nodiscard]] std::string part_path() const { return directory_.name() + "/snapshot.part"; }
 
-  // Throws Interference, as far as names, sizes and times tell of it. So do the functions that write.
+  // Throws Interference if the names, sizes or modification times of the files show that another process has changed
+  // them. The functions that write can throw it too.
   void check_untouched() const;
-  // Takes the folder as it is now, and makes it again if it is gone. Refuses where its volume is gone.
+  // Accepts the folder's current contents as the new baseline, and recreates the folder if it was deleted. Throws if
+  // the folder's volume is no longer mounted.
   void reopen();
-  // Closes the files that an earlier run or a failed write has left open, without their torn ends. Returns where the
-  // newest backup ends; all zero if there is none.
+  // Closes the files that an earlier run or a failed write left open, and truncates their torn ends. Returns the cursor
+  // at which the newest backup ends, or an all-zero cursor if the folder holds no backup.
   [[nodiscard]] Cursor recover();
 
-  // `encoded` is `increment`. It is durable on return, unless more follows.
+  // Appends an increment to the open file. `encoded` must be the encoding of `increment`. The increment is durable on
+  // return, unless its `has_more` is set.
   void append(Time now, const Increment& increment, std::string_view encoded);
-  // Closes the open file once it is old or large. Only closed files are of use to a program that copies the folder.
+  // Closes the open file if it has reached its age or size limit. A program that copies the folder can use only closed
+  // files.
   void maybe_close(Time now);
   void close();
   void add_full(OutputFile& part, const BackupFile& full);
-  // Moves the closed files of the cluster that ends there into a folder within this one, and returns its path.
+  // Moves the closed files of the cluster whose history ends at `end` into a subfolder. Returns the subfolder's path.
   std::string set_aside(const Cursor& end);
-  // Returns how many files are gone.
+  // Deletes the files that the retention no longer requires, and returns how many were deleted.
   std::size_t delete_expired(const Retention& retention);
 
  private:
-  // After each own change of a file.
+  // Records the file's current size and modification time. Call it after each change that this process makes to the
+  // file.
   void note(const BackupFile& file);
   void check_lock() const;
   void check_open_file() const;
@@ -56,7 +62,8 @@ class BackupFolder {
   Directory directory_;
   base::UniqueFd lock_;
   std::uint64_t device_ = 0;
-  std::map<std::string, FileStamp> stamps_;  // by name
+  // The size and modification time that each file is expected to have, keyed by file name.
+  std::map<std::string, FileStamp> stamps_;
   BackupFile open_name_;
   std::optional<OutputFile> open_;
 };

@@ -10,7 +10,7 @@ constexpr std::uint32_t bolt_version = 2;
 constexpr std::uint64_t no_freelist = UINT64_MAX;
 constexpr std::size_t summed_meta_bytes = 56;
 
-// FNV-1a in 64 bits.
+// Returns the 64-bit FNV-1a hash of the meta record in `page`.
 std::uint64_t meta_checksum(std::string_view page) {
   std::uint64_t hash = 0xcbf29ce484222325ULL;
   for (const char byte : page.substr(page_header_bytes, summed_meta_bytes)) {
@@ -31,9 +31,9 @@ std::string encode_meta_page(std::uint64_t number, const BoltMeta& meta) {
   writer.u32(bolt_magic);
   writer.u32(bolt_version);
   writer.u32(meta.page_bytes);
-  writer.u32(0);  // flags
+  writer.u32(0);  // The meta record has no flags set.
   writer.u64(meta.root);
-  writer.u64(0);  // the root's sequence
+  writer.u64(0);  // The sequence number of the root bucket is zero.
   writer.u64(no_freelist);
   writer.u64(meta.pages);
   writer.u64(meta.transaction);

@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::uint32_t page_bytes_min = 512;
 constexpr std::uint32_t page_bytes_max = 1U << 20;
-// bbolt leaves up to four values in one page, however large they are.
+// The limit on the size of a page with its overflow pages. It is high because bbolt keeps up to four values in one
+// page, however large they are.
 constexpr std::uint64_t long_page_bytes_max = 256UL << 20;
 constexpr std::size_t tree_depth_max = 32;
 constexpr std::size_t buckets_max = 1024;
@@ -25,7 +26,8 @@ std::optional<BoltMeta> meta_at(const Input& file, std::uint64_t offset) {
   return is_usable ? meta : std::nullopt;
 }
 
-// Only a meta record tells where the second one lies. If the first is torn, each page size is tried.
+// Returns the valid meta record with the higher transaction id. The offset of the second record is the page size, which
+// only a meta record states. If the first record is torn, each possible page size is therefore tried.
 std::optional<BoltMeta> newest_meta(const Input& file) {
   const auto first = meta_at(file, 0);
   if (first) {
@@ -63,7 +65,7 @@ PageHeader header_of(std::string_view page) {
 
 struct BoltReader::Walk {
   const Visit& visit;
-  std::uint32_t flags = 0;  // that each element has
+  std::uint32_t flags = 0;  // The flags that every leaf element of this tree must have.
   std::uint64_t pages_left = 0;
   std::string last_key{};
 };
@@ -77,7 +79,7 @@ BoltReader::BoltReader(const Input& file) : file_(file) {
                 std::to_string(meta_.pages) + " pages of " + std::to_string(meta_.page_bytes));
   }
   const Visit note = [&](std::string_view name, std::string_view value) {
-    // A bucket stands in its value only while it fills less than a page.
+    // bbolt stores a bucket inline in its value only if it is smaller than a page, so a longer value is invalid.
     const bool is_bucket = value.size() >= bucket_header_bytes && value.size() <= meta_.page_bytes;
     if (!is_bucket || buckets_.size() == buckets_max) file.refuse_damaged("a list of buckets that makes no sense");
     buckets_.emplace(name, value);
@@ -116,7 +118,7 @@ void BoltReader::walk_page(std::uint64_t number, std::size_t depth, Walk& walk) 
   base::ByteReader reader(std::string_view(page).substr(page_header_bytes));
   std::vector<std::uint64_t> children;
   while (children.size() < header.elements && reader.ok()) {
-    reader.u64();  // a walk needs no key of a branch
+    reader.u64();  // Skip the offset and size of the key, because a full scan does not need branch keys.
     children.push_back(reader.u64());
   }
   if (!reader.ok() || children.empty()) file_.refuse_damaged("a wrong count in page " + std::to_string(number));
@@ -126,7 +128,8 @@ void BoltReader::walk_page(std::uint64_t number, std::size_t depth, Walk& walk) 
 
 void BoltReader::walk_leaf(std::string_view page, Walk& walk) const {
   const PageHeader header = header_of(page);
-  // Keys and values follow the elements in their order. So none lies within another, and none is read twice.
+  // Keys and values must follow the element headers in element order. This check ensures that they do not overlap, so
+  // that no byte is read twice.
   std::uint64_t taken = page_header_bytes + header.elements * page_element_bytes;
   if (header.kind != PageKind::leaf || taken > page.size()) file_.refuse_damaged("a page that is no part of a tree");
   for (std::size_t i = 0; i < header.elements; ++i) {

@@ -1,6 +1,7 @@
-// BoltReader: walks the buckets of a bbolt file (bolt_format.hpp). Only the meta pages have a checksum, so every other
-// number is compared with a bound, and a walk reads no more pages than the file has. Holds one page of each level in
-// memory. Pure; a file that makes no sense leaves as base::FatalError (corrupt).
+// BoltReader iterates over the buckets of a bbolt file (bolt_format.hpp). Only the meta pages have a checksum, so the
+// reader checks the bounds of every other number, and never reads more pages than the file has. It holds one page of
+// each tree level in memory, and does I/O only through Input. It throws base::FatalError (corrupt) for a malformed
+// file.
 #pragma once
 
 #include <functional>
@@ -17,12 +18,12 @@ class BoltReader {
  public:
   using Visit = std::function<void(std::string_view key, std::string_view value)>;
 
-  // `file` outlives it. Refuses a file of another kind, and one that is shorter than its meta record says.
+  // `file` must outlive the reader. Throws if the file is not a bbolt file, or is shorter than its meta record states.
   explicit BoltReader(const Input& file);
 
   [[nodiscard]] const BoltMeta& meta() const { return meta_; }
   [[nodiscard]] bool has_bucket(std::string_view name) const { return buckets_.contains(name); }
-  // In the order of the keys. A bucket that is missing counts as empty.
+  // Visits the entries of a bucket in key order. A missing bucket is treated as empty.
   void for_each(std::string_view bucket, const Visit& visit) const;
 
  private:

@@ -8,11 +8,12 @@
 namespace whitewater::backup {
 namespace {
 
-// A leaf takes several pages. Otherwise values of 2 KiB would double the size of the file.
+// A leaf is written once it reaches this size, so it spans several pages. With single-page leaves, values of 2 KiB
+// would double the size of the file.
 constexpr std::size_t leaf_bytes_min = 32UL << 10;
-// With etcd's revisions as keys, these fit into one page.
+// The number of children of a full branch. With etcd's revisions as keys, this many fit into one page.
 constexpr std::size_t branch_children = 112;
-// bbolt asserts this when it deletes a key.
+// The minimum number of children of a branch. bbolt asserts this minimum when it deletes a key.
 constexpr std::size_t branch_children_min = 2;
 
 constexpr std::size_t used_bytes(std::size_t elements, std::size_t data_bytes) {
@@ -68,7 +69,8 @@ void BoltWriter::write_leaf() {
   add_child(0, std::move(leaf));
 }
 
-// Some children stay behind, so that the last branch of a level has enough.
+// Adds a page to a level, and writes a branch when enough pages have accumulated. Some children are always held back,
+// so that the last branch of the level has the minimum number.
 void BoltWriter::add_child(std::size_t level, Child child) {
   if (levels_.size() == level) levels_.emplace_back();
   levels_[level].push_back(std::move(child));

@@ -1,6 +1,6 @@
-// BoltWriter: makes a bbolt file (bolt_format.hpp) from front to back, and holds one leaf and one branch of each level
-// in memory. The meta pages come first in the file, but only finish() knows what they say. So whoever streams a file
-// writes it twice, and keeps only the meta record of the first pass. Pure.
+// BoltWriter produces a bbolt file (bolt_format.hpp) sequentially. It holds one leaf, and one branch of each level, in
+// memory, and does no I/O. The meta pages come first in the file, but their content is known only after finish(). To
+// stream a file, the caller therefore generates it twice, and keeps only the meta record from the first pass.
 #pragma once
 
 #include <string>
@@ -15,13 +15,15 @@ class BoltWriter {
  public:
   static constexpr std::uint32_t page_bytes = 4096;
 
-  // Adds to the bucket that the next end_bucket() names. Keys ascend strictly.
+  // Adds an entry to the current bucket, which gets its name from the next end_bucket(). Keys must be strictly
+  // ascending.
   void add(std::string_view key, std::string_view value) { add_element(key, value, 0); }
-  // Buckets may come in any order, and may be empty.
+  // Completes the current bucket and gives it this name. Buckets may be written in any order, and may be empty.
   void end_bucket(std::string name);
   [[nodiscard]] BoltMeta finish(std::uint64_t transaction);
 
-  // The pages behind the two meta pages, as far as they are made. The caller removes what it has taken.
+  // Returns the pages that have been produced so far, without the two meta pages. The caller erases the bytes that it
+  // has consumed.
   [[nodiscard]] std::string& output() { return output_; }
 
  private:
@@ -39,18 +41,19 @@ class BoltWriter {
   void write_leaf();
   void write_branch(std::size_t level, std::size_t count);
   void add_child(std::size_t level, Child child);
-  // Returns the root page.
+  // Writes the remaining pages of the current tree, and returns the number of its root page.
   [[nodiscard]] std::uint64_t end_tree();
-  // Writes the header and returns the page's number.
+  // Writes the header of a new page, and returns the page's number.
   std::uint64_t begin_page(PageKind kind, std::size_t elements, std::size_t data_bytes);
   void end_page(std::size_t elements, std::size_t data_bytes);
 
   std::string output_;
   std::uint64_t next_page_ = meta_pages;
-  std::vector<Element> elements_;  // of the leaf
-  std::string data_;               // their keys and values
+  std::vector<Element> elements_;  // The elements of the leaf that is being filled.
+  std::string data_;               // The keys and values of the leaf that is being filled.
   std::string last_key_;
-  std::vector<std::vector<Child>> levels_;  // pages without a parent yet; the leaves first
+  // For each level of the tree, starting with the leaves, the written pages that have no parent yet.
+  std::vector<std::vector<Child>> levels_;
   std::vector<Child> buckets_;
 };
 

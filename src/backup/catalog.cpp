@@ -16,24 +16,25 @@ namespace {
 
 namespace chrono = std::chrono;
 
-constexpr std::array<std::string_view, 3> file_endings{".db", ".changes", ".open"};  // by BackupFile::Kind
+// The suffixes of the file names, indexed by BackupFile::Kind.
+constexpr std::array<std::string_view, 3> file_endings{".db", ".changes", ".open"};
 constexpr std::string_view aside_prefix = "until-";
 
-// Reads a text from its front. After a mistake ok() stays false.
+// Parses a text from left to right. After the first parse error, ok() remains false.
 class TextScanner {
  public:
   explicit TextScanner(std::string_view text) : rest_(text) {}
 
   [[nodiscard]] bool ok() const { return is_ok_; }
   [[nodiscard]] std::string_view rest() const { return rest_; }
-  // Takes the next character if it is one of these.
+  // Consumes the next character and returns true if that character is in `any_of`.
   bool accept(std::string_view any_of) {
     const bool is_next = !rest_.empty() && any_of.find(rest_.front()) != std::string_view::npos;
     if (is_next) rest_.remove_prefix(1);
     return is_next;
   }
   void expect(std::string_view any_of) { is_ok_ = accept(any_of) && is_ok_; }
-  // Exactly so many digits; 0: as many as there are.
+  // Parses a number of exactly `digits` digits. If `digits` is 0, it consumes all digits that follow.
   std::uint64_t number(std::size_t digits = 0, int radix = 10) {
     const std::string_view text = digits == 0 ? rest_ : rest_.substr(0, digits);
     std::uint64_t value = 0;
@@ -49,7 +50,7 @@ class TextScanner {
   bool is_ok_ = true;
 };
 
-// Up to the zone. The separators within date and time may be left out.
+// Parses a date and time, and stops before the time zone. The separators within the date and the time are optional.
 std::optional<Time> scan_time(TextScanner& in) {
   const auto part = [&](std::size_t digits, std::string_view separator) {
     const auto value = static_cast<unsigned>(in.number(digits));
@@ -76,7 +77,8 @@ auto order_of(const BackupFile& file) {
   return std::tuple(file.at.cluster, file.at.index, file.at.position, file.time, file.kind);
 }
 
-// The last snapshot from before the window, unless too few would stay. Their times need not ascend.
+// Returns the index of the oldest snapshot to keep. This is the last snapshot from before `keep_since`, or an earlier
+// one if fewer than `count_min` would remain. The times of the snapshots need not be ascending.
 std::size_t first_to_keep(const std::vector<BackupFile>& fulls, Time keep_since, std::size_t count_min) {
   std::size_t first = fulls.size() - std::min(fulls.size(), count_min);
   while (first > 0 && fulls[first].time > keep_since) --first;
@@ -118,7 +120,7 @@ std::string aside_name(const Cursor& end) {
   return fmt::format("{}{:016x}-i{}", aside_prefix, end.cluster.value, end.index.value);
 }
 
-// The cluster's id is enough, so a copy may have another ending.
+// Checks only the prefix and the cluster id, so that a copy of such a folder with another suffix is recognized too.
 bool is_aside_name(std::string_view name) {
   if (!name.starts_with(aside_prefix)) return false;
   TextScanner in(name.substr(aside_prefix.size()));
@@ -185,7 +187,8 @@ std::vector<BackupFile> Catalog::changes_after(const BackupFile& full) const {
   std::vector<BackupFile> changes;
   for (const BackupFile& file : files_) {
     if (file.kind == BackupFile::Kind::full || file.at.cluster != full.at.cluster) continue;
-    // A file may begin within the revision after the one in its name.
+    // Drop the earlier files only if this file's revision is strictly lower than the snapshot's. A file may begin
+    // partway through the revision after the one in its name.
     if (file.at.revision() < full.at.revision() && file.at.index <= full.at.index) changes.clear();
     changes.push_back(file);
   }
@@ -218,7 +221,7 @@ std::vector<BackupFile> Catalog::expired(const Retention& retention) const {
                            current_fulls.size() >= retention.fulls_min;
     const std::vector<BackupFile> all = fulls(cluster);
     if (is_passed && last(cluster).time < keep_since) continue;
-    // Nobody verifies the snapshots of another cluster, so its last one has one to fall back on.
+    // The snapshots of other clusters are not verified, so keep at least two in case the last one is damaged.
     const std::size_t count_min = std::max(retention.fulls_min, cluster == current ? from_verified_on : 2);
     const auto kept = std::span(all).subspan(first_to_keep(all, keep_since, count_min));
     std::ranges::copy(changes_after(kept.front()), std::back_inserter(needed));
@@ -229,7 +232,8 @@ std::vector<BackupFile> Catalog::expired(const Retention& retention) const {
   std::ranges::set_difference(files_, needed, std::back_inserter(expired), {}, order_of, order_of);
   std::erase_if(expired, [&](const BackupFile& file) {
     if (file.at.cluster != current) return file.at.cluster == retention.followed || file.time >= keep_since;
-    // A time in the future is from a clock that was ahead.
+    // Keep a file that is within the retention period. A time in the future does not qualify, because it came from a
+    // clock that was ahead.
     return file.time >= keep_since && file.time <= retention.now;
   });
   return expired;

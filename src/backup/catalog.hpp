@@ -1,10 +1,10 @@
-// Catalog: what the folder of a continuous backup holds, by the names of its files alone, and which of them are not
-// needed any more. Pure. Files with other names are ignored.
+// Catalog describes what the folder of a continuous backup contains, and which files are no longer needed. It uses only
+// the names of the files, and does no I/O. Files whose names have another format are ignored.
 //
-// A name is TIME-CLUSTER-rREVISION-iINDEX and an ending, such as 20260301T120000.000Z-8f3a00c1d2e4b596-r1200-i1350.db:
-//   .db       a full snapshot with the state of that moment
-//   .changes  increments from there on (increment.hpp); never changed
-//   .open     the same while it grows; its end may be torn
+// A name is TIME-CLUSTER-rREVISION-iINDEX and a suffix, such as 20260301T120000.000Z-8f3a00c1d2e4b596-r1200-i1350.db:
+// - A .db file is a full snapshot of the state at that point.
+// - A .changes file holds the increments from that point on (increment.hpp). It never changes.
+// - An .open file is a .changes file that is still being written. Its end may be torn.
 #pragma once
 
 #include <optional>
@@ -20,30 +20,33 @@ struct BackupFile {
   enum class Kind : std::uint8_t { full, changes, open };
   Kind kind = Kind::full;
   Time time;
-  Cursor at;  // at the end of a revision
+  // The point in the history that the file's name states. It is always at the end of a revision.
+  Cursor at;
   bool operator==(const BackupFile&) const = default;
 
   [[nodiscard]] std::string name() const;
   [[nodiscard]] static std::optional<BackupFile> of_name(std::string_view name);
 };
 
-// Of the folder within a backup's folder that keeps a history which the cluster has given up.
+// Returns the name of the subfolder that keeps a history which the cluster has abandoned. `end` is where that history
+// ends.
 [[nodiscard]] std::string aside_name(const Cursor& end);
 [[nodiscard]] bool is_aside_name(std::string_view name);
 
-// As the names of files have it: 20260301T120000.000Z.
+// Formats a time as it appears in file names, such as 20260301T120000.000Z.
 [[nodiscard]] std::string time_stamp(Time time);
-// As RFC 3339 has it, in UTC: 2026-03-01T12:00:00.000Z.
+// Formats a time in UTC according to RFC 3339, such as 2026-03-01T12:00:00.000Z.
 [[nodiscard]] std::string format_time(Time time);
-// RFC 3339; the seconds may be left out, and a blank may stand for the T. The zone is needed.
+// Parses an RFC 3339 time. The seconds may be omitted, and a space may replace the T. The time zone is required.
 [[nodiscard]] std::optional<Time> parse_time(std::string_view text);
 
 struct Retention {
-  BackupFile verified;       // a snapshot that was read back whole. It stays, with everything after it
-  base::ClusterId followed;  // the cluster that is backed up now
+  // A snapshot that was read back and found intact. It is kept, together with all later files.
+  BackupFile verified;
+  base::ClusterId followed;  // The cluster that is currently being backed up.
   Time now;
   std::chrono::milliseconds keep{0};
-  // So many snapshots stay whatever their times, because the clock may be wrong.
+  // The number of snapshots that are kept regardless of their age, because the clock may be wrong.
   std::size_t fulls_min = 1;
 };
 
@@ -51,21 +54,22 @@ class Catalog {
  public:
   explicit Catalog(const std::vector<std::string>& names);
 
-  // The files of each cluster stand together, in the order of its history.
+  // Returns all files, grouped by cluster. Each cluster's files are in the order of its history.
   [[nodiscard]] const std::vector<BackupFile>& files() const { return files_; }
-  // The one whose history ends last comes last.
+  // Returns all clusters that have files, sorted by the time of their last file.
   [[nodiscard]] std::vector<base::ClusterId> all_clusters() const;
-  // Those of them that have a full snapshot.
+  // Returns the clusters that have a full snapshot, in the order of all_clusters().
   [[nodiscard]] std::vector<base::ClusterId> clusters() const;
   [[nodiscard]] std::vector<BackupFile> fulls(base::ClusterId cluster) const;
-  // All files of increments that may hold changes after this snapshot.
+  // Returns all increment files that may contain changes made after the snapshot `full`.
   [[nodiscard]] std::vector<BackupFile> changes_after(const BackupFile& full) const;
-  // The first and the last file in the history of a cluster that has any.
+  // These functions return the first and the last file in a cluster's history. The cluster must have at least one file.
   [[nodiscard]] const BackupFile& first(base::ClusterId cluster) const;
   [[nodiscard]] const BackupFile& last(base::ClusterId cluster) const;
 
-  // What a restore to any moment of the last `keep` does not need, the oldest first. The last state of an earlier
-  // cluster stays until the verified one has passed its revision, because that one may have begun empty by mistake.
+  // Returns the files that are not needed to restore any moment within the period `retention.keep`, oldest first. The
+  // last state of an earlier cluster is kept until the cluster of the verified snapshot has exceeded its revision,
+  // because the newer cluster may have been started empty by mistake.
   [[nodiscard]] std::vector<BackupFile> expired(const Retention& retention) const;
 
  private:

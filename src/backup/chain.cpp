@@ -9,7 +9,8 @@ namespace {
 
 using Step = std::function<bool(const Cursor& known, Time, const Increment&)>;
 
-// The backup may have closed a file since the folder was listed.
+// Opens a file from the catalog. A running backup may have closed and renamed an open file since the folder was listed,
+// so its closed name is tried too.
 std::unique_ptr<Input> open_listed(const InputFolder& folder, BackupFile file) {
   auto input = folder.open(file.name());
   if (input || file.kind != BackupFile::Kind::open) return input;
@@ -17,8 +18,9 @@ std::unique_ptr<Input> open_listed(const InputFolder& folder, BackupFile file) {
   return folder.open(file.name());
 }
 
-// Visits the increments that add something to `known`, until `step` returns false. Returns the obstacle that ends it
-// before that. A damaged file is none if other files hold the same changes.
+// Visits the increments that contain changes beyond `known`, until `step` returns false. Returns a description of the
+// gap or damage that ends the iteration earlier, if any. A damaged file is ignored if other files contain the same
+// changes.
 std::string follow(const InputFolder& folder, const std::vector<BackupFile>& files, Cursor known, const Step& step) {
   std::string damage;
   std::string obstacle;
@@ -78,7 +80,7 @@ Reach reach_of(const InputFolder& folder, const Catalog& catalog, const BackupFi
     return revision == increment.to.revision();
   };
   reach.obstacle = follow(folder, catalog.changes_after(full), full.at, step);
-  // A later snapshot proves changes of which no file tells.
+  // If a later snapshot lies beyond the end of the increments, the changes in between are missing from the folder.
   const BackupFile& last = catalog.last(full.at.cluster);
   const bool is_short = last.kind == BackupFile::Kind::full && goal.is_after(last) && !reach.end.covers(last.at);
   if (reach.obstacle.empty() && is_short) reach.obstacle = "changes are missing before " + last.name();

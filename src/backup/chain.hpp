@@ -1,6 +1,6 @@
-// Chain: a full snapshot of a backup folder and the increments that continue it without a gap, up to a goal. Pure; reads
-// through InputFolder, also while the backup goes on. It does not choose the snapshot: choice.hpp does. What cannot be
-// read leaves as base::FatalError (corrupt).
+// A Chain is a full snapshot from a backup folder, together with the increments that continue it without a gap up to a
+// target point. It does I/O only through InputFolder, and works while the backup is running. The snapshot is chosen by
+// choice.hpp. Unreadable data causes base::FatalError (corrupt).
 #pragma once
 
 #include <optional>
@@ -11,42 +11,46 @@
 
 namespace whitewater::backup {
 
-// A place in the history of one cluster. With neither: its end.
+// A target point in the history of one cluster. If neither field is set, the target is the end of the history.
 struct Goal {
-  std::optional<kv::Revision> revision{};  // the state just before the next revision
+  // If set, the target is the last state at this revision, just before the next revision was created.
+  std::optional<kv::Revision> revision{};
   std::optional<Cursor> cursor{};
 
-  // A chain from this snapshot may lead there.
+  // Returns whether this goal is at or after the snapshot `full`, so that a chain from that snapshot may reach it.
   [[nodiscard]] bool is_after(const BackupFile& full) const;
 };
 
-// How far the increments after a full snapshot lead towards a goal.
+// Describes how close to a Goal the increments after a full snapshot get.
 struct Reach {
   Cursor end;
-  Time time;  // at which the backup had received `end`
+  Time time;  // The time at which the backup received the state at `end`.
   kv::Revision compacted = -1;
   std::uint64_t size_bytes = 0;
-  std::string obstacle;  // the gap or the damage that ends it early; empty: none
+  // A description of the gap or damage that ends the chain early, or empty if nothing does.
+  std::string obstacle;
 };
 [[nodiscard]] Reach reach_of(const InputFolder& folder, const Catalog& catalog, const BackupFile& full, Goal goal);
 
-// `what` continues a sentence that begins with the folder's name.
+// Throws base::FatalError (corrupt) with a message that consists of the folder's name followed by `what`.
 [[noreturn]] void refuse_folder(const InputFolder& folder, const std::string& what);
 
-// Visits the increments of a listed file until `visit` returns false. Returns the damage that ends it before that.
+// Visits the increments of a file from the catalog until `visit` returns false. If damage ends the iteration earlier,
+// returns a description of the damage. Otherwise it returns an empty string.
 [[nodiscard]] std::string read_changes(const InputFolder& folder, const BackupFile& file,
                                        const std::function<bool(Time, const Increment&)>& visit);
 
 struct UnusableSnapshot : base::FatalError {
   explicit UnusableSnapshot(const std::string& why) : FatalError(base::ExitCode::corrupt, why) {}
 };
-// Checks the SHA-256, and that the file is what its name says. Throws UnusableSnapshot, also where the disk fails.
+// Opens a full snapshot, verifies its SHA-256, and checks that its content matches its file name. Throws
+// UnusableSnapshot if a check fails or the disk reports an error.
 [[nodiscard]] std::unique_ptr<SnapshotFile> open_full(const InputFolder& folder, const BackupFile& full,
                                                       const Progress& progress);
 
 class Chain final : public History {
  public:
-  // `folder` outlives it. `snapshot` is open_full() of `full`, and `reach` its reach_of().
+  // `folder` must outlive the chain. `snapshot` and `reach` are the results of open_full() and reach_of() for `full`.
   Chain(const InputFolder& folder, const Catalog& catalog, const BackupFile& full,
         std::unique_ptr<SnapshotFile> snapshot, Reach reach);
 
@@ -60,7 +64,8 @@ class Chain final : public History {
   kv::Revision read(const Visit& visit) const override;
 
  private:
-  // Visits each increment with the cursor up to which its content is known already.
+  // Visits each increment of the chain. `known` is the cursor up to which the snapshot and the earlier increments have
+  // already supplied the changes.
   void replay(const std::function<void(const Cursor& known, const Increment&)>& visit) const;
 
   const InputFolder& folder_;

@@ -52,7 +52,7 @@ base::ClusterId cluster_with(const InputFolder& folder, const Catalog& catalog,
   if (starts.empty()) refuse_too_early(folder, catalog, clusters);
   if (starts.size() == 1) return starts.back().at.cluster;
   const BackupFile nearest = std::ranges::max(starts, {}, [](const BackupFile& full) { return full.at.revision(); });
-  // A cluster that has had the revision may be meant, also if its backup has lost it.
+  // Keep every cluster that reached the revision as a candidate, even if its backup no longer contains that revision.
   std::erase_if(starts, [&](const BackupFile& full) {
     return catalog.last(full.at.cluster).at.revision() < revision &&
            reach_of(folder, catalog, full, {revision}).end.revision() < revision;
@@ -93,7 +93,8 @@ Moment moment_of(const InputFolder& folder, const Catalog& catalog, const std::v
                   moment.at.revision()));
 }
 
-// Empty: the backup is known to have been up to date at that time.
+// Returns a warning that writes from before `time` may be missing. Returns an empty string if the backup is known to
+// have been up to date at `time`.
 std::string doubt_about(const Moment& moment, Time time) {
   if (moment.is_current_at(time)) return {};
   if (moment.is_behind) {

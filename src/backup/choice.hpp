@@ -1,6 +1,6 @@
-// Which state of a backup folder a restore means: the cluster, the place in its history, and the snapshot to begin
-// with. It never guesses. Where several states could be meant, or the one that is meant is missing, it refuses with
-// base::FatalError (corrupt) and names the flags that go on. Pure; reads through InputFolder.
+// Decides which state in a backup folder a restore refers to: the cluster, the point in its history, and the snapshot
+// to start from. It never guesses. If several states match or the requested state is missing, it throws
+// base::FatalError (corrupt) with a message that lists the flags to use. It does I/O only through InputFolder.
 #pragma once
 
 #include <memory>
@@ -12,23 +12,28 @@
 
 namespace whitewater::backup {
 
-// With nothing: the newest state.
+// The state that the user wants to restore. If no field is set, it is the newest state.
 struct Target {
-  std::optional<kv::Revision> revision{};  // the state just before the next revision
-  std::optional<Time> time{};              // the newest state that the backup had received by then
+  // Selects the last state at this revision, just before the next revision was created.
+  std::optional<kv::Revision> revision{};
+  // Selects the newest state that the backup had received by this time.
+  std::optional<Time> time{};
   std::optional<base::ClusterId> cluster{};
-  std::optional<BackupFile> full{};  // begin with this snapshot and no other
+  // If set, the restore must start from exactly this snapshot.
+  std::optional<BackupFile> full{};
 };
 
 struct Choice {
   std::unique_ptr<Chain> chain;
   std::vector<std::string> warnings;
 };
-// `folder` outlives the result. A snapshot that cannot be read gives way to the one before it.
+// Returns the chain of snapshot and increments that leads to `target`. If a snapshot cannot be read, the preceding
+// snapshot is used instead. `folder` must outlive the result.
 [[nodiscard]] Choice choose_state(const InputFolder& folder, const Catalog& catalog, const Target& target,
                                   const Progress& progress);
 
-// Why a restore of the newest state needs --cluster. Empty: it does not.
+// Returns the reason why a restore of the newest state is ambiguous without --cluster, or an empty string if it is
+// unambiguous.
 [[nodiscard]] std::string doubt_about_newest(const Catalog& catalog);
 
 }  // namespace whitewater::backup

@@ -22,7 +22,7 @@ constexpr const char* way_to_wal =
 
 [[noreturn]] void refuse_import(const std::string& why) { throw base::FatalError(base::ExitCode::data_directory, why); }
 
-// NAME=URL of a member in etcd's JSON.
+// Converts etcd's JSON description of a member to NAME=URL.
 std::string founder_of(const std::string& member) {
   boost::system::error_code error;
   const boost::json::value parsed = boost::json::parse(member, error);
@@ -34,7 +34,8 @@ std::string founder_of(const std::string& member) {
   return std::string(name->get_string()) + "=" + std::string(url->get_string());
 }
 
-// A restore writes one entry for each member and a snapshot behind them. Each election adds an entry.
+// Returns whether etcd has not run since a restore created this WAL. A restore writes one entry for each member,
+// followed by a snapshot record. Any election would have added an entry.
 bool has_never_run(const WalSummary& wal) {
   return wal.last_term == 1 && wal.last_index == wal.founders.size() && wal.snapshot_index == wal.last_index;
 }
@@ -45,7 +46,8 @@ std::vector<std::string> founders_by(const WalSummary& wal) {
   return founders;
 }
 
-// etcd writes each entry to its WAL before it applies it. An older WAL says nothing about the last writes.
+// Refuses the import if the WAL ends before the database's applied index. etcd writes each entry to its WAL before
+// applying it, so such a WAL is outdated and cannot show whether the database has the last writes.
 void check_wal_is_current(const SnapshotFile& database, const WalSummary& wal) {
   const std::uint64_t wal_end = std::max(wal.last_index, wal.snapshot_index);
   if (database.applied_index().value <= wal_end) return;
@@ -59,7 +61,8 @@ void check_stopped_alone(const SnapshotFile& database, const WalSummary& wal) {
   if (members.size() > 1) {
     refuse_import(fmt::format("it is one of {} members, and the others may hold later writes", members.size()));
   }
-  // etcd 3.4 does not note that it has applied the entry that founds the cluster.
+  // Treat entry 1 as applied, because etcd 3.4 does not record that it has applied the entry that bootstraps the
+  // cluster.
   if (wal.last_write_index > std::max<std::uint64_t>(database.applied_index().value, 1)) {
     refuse_import(fmt::format(
         "its WAL goes to entry {}, and its database only to {}, so it was not stopped cleanly (SIGTERM), or it is an etcd 3.4 whose last write changed no key",

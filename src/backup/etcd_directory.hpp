@@ -1,6 +1,7 @@
-// EtcdDirectory: the data directory of a real etcd, opened for an import. Only two kinds hold every write of their
-// cluster: what `etcdutl snapshot restore` has made, and that of a cluster of one that was stopped cleanly. All others
-// are refused with the way out: base::FatalError (data_directory). Changes nothing, and blocks the calling thread.
+// EtcdDirectory opens the data directory of a real etcd for an import. Only two kinds of directory are sure to hold
+// every write of their cluster: one that `etcdutl snapshot restore` has created, and that of a cleanly stopped
+// single-member cluster. Any other directory causes base::FatalError (data_directory), with a message that explains
+// what to do. The class modifies nothing, and blocks the calling thread.
 #pragma once
 
 #include <memory>
@@ -11,15 +12,18 @@
 
 namespace whitewater::backup {
 
-// Keeps etcd from opening its database for as long as it lives.
+// An etcd data directory that is open for an import. While this object exists, its file lock prevents etcd from opening
+// the database.
 class EtcdDirectory {
  public:
   explicit EtcdDirectory(const std::string& data_dir);
 
   [[nodiscard]] const SnapshotFile& database() const { return *database_; }
-  // The members of a restored directory, as in etcd's --initial-cluster: NAME=URL each. Empty for a stopped member.
+  // Returns the initial members of a restored directory, each as NAME=URL as in etcd's --initial-cluster. The list is
+  // empty for the directory of a member that has run and was stopped.
   [[nodiscard]] const std::vector<std::string>& founders() const { return founders_; }
-  // etcd keeps them outside its database, so no import takes them.
+  // Returns whether the directory holds keys of etcd's v2 API. etcd stores those keys outside its database, so they are
+  // not imported.
   [[nodiscard]] bool has_v2_keys() const { return has_v2_keys_; }
 
  private:
@@ -28,13 +32,16 @@ class EtcdDirectory {
   bool has_v2_keys_ = false;
 };
 
-// EtcdDirectory::founders() of etcd's folder, wherever that lies now.
+// Returns the same initial members as EtcdDirectory::founders(). `folder` is the current path of etcd's `member`
+// folder, which may have been renamed.
 [[nodiscard]] std::vector<std::string> founders_in(const std::string& folder);
 
-// Keeps etcd from opening its database for as long as the result lives. Null if etcd runs, or the file does not open.
+// Locks etcd's database, so that etcd cannot open it while the result exists. Returns null if etcd is running or the
+// file cannot be opened.
 [[nodiscard]] std::unique_ptr<Input> lock_etcd_database(const std::string& data_dir);
 
-// Another text after etcd has run on these files, or after they were replaced. Copying them does not change it.
+// Returns a text that identifies the state of etcd's data. The text changes when etcd runs on the files or when they
+// are replaced, but not when they are copied.
 [[nodiscard]] std::string fingerprint_of_etcd_data(const std::string& data_dir);
 
 }  // namespace whitewater::backup

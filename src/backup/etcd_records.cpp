@@ -126,7 +126,8 @@ std::optional<kv::User> decode_etcd_user(std::string_view value) {
   };
   if (!base::for_each_field(value, read_user) || !base::for_each_field(options, read_options) || user.name.empty())
     return std::nullopt;
-  // The store tells the two apart by the hash alone. No password has the hash "*", and a change may replace it.
+  // The store treats a user with an empty hash as one who was created without a password. Any other user whose hash is
+  // empty gets the hash "*", which matches no password, but which a password change can replace.
   if (has_no_password) user.password_hash.clear();
   if (!has_no_password && user.password_hash.empty()) user.password_hash = "*";
   return user;

@@ -16,17 +16,18 @@ constexpr std::size_t wal_length_bytes = 8;
 constexpr std::size_t wal_founders_max = 64;
 constexpr std::uint64_t wal_record_bytes_max = 256UL << 20;
 
-// The fields of etcd's InternalRaftRequest that change nothing of what is imported: its id and header, a request of the
-// v2 store, reads, alarms, checkpoints of leases, logins, and the versions and names of members.
+// The fields of etcd's InternalRaftRequest that do not affect the imported data. They are the request's id and header,
+// requests to the v2 store, reads, alarms, lease checkpoints, logins, and the versions and names of members.
 constexpr std::array harmless_fields{1, 2, 3, 10, 11, 100, 1012, 1013, 1102, 1106, 1107, 1108, 1202, 1300, 1301, 1302};
 
 constexpr std::array<std::string_view, 5> v2_methods{"PUT", "POST", "DELETE", "SYNC", "QGET"};
-// The v2 store has etcd's own list of members below /0, and the clients' keys below /1.
+// The v2 store keeps the clients' keys under /1. etcd's own list of members is under /0.
 constexpr std::string_view v2_keys_prefix = "/1/";
 constexpr std::string_view v2_key_in_json = R"("Path":"/1/)";
 constexpr std::size_t v2_read_bytes = 1UL << 20;
 
-// A request of the v2 store stands alone in an entry. Field 2 is its method, and field 3 its path.
+// Records in `summary` whether a request writes data. A v2 request is stored directly in an entry, without an
+// InternalRaftRequest around it. Its field 2 is the method, and field 3 is the path.
 void take_request(std::string_view request, WalSummary& summary) {
   bool writes = false;
   std::string_view method;
@@ -62,7 +63,8 @@ bool take_entry(std::string_view data, WalSummary& summary) {
          });
 }
 
-// False: it is damaged. `checksum` runs through all files.
+// Adds one WAL record to `summary`, and returns false if the record is damaged. `checksum` is the running CRC, which
+// continues across all files.
 bool take_record(std::string_view record, std::uint32_t& checksum, WalSummary& summary) {
   WalType type{};
   std::uint64_t stated = 0;
@@ -72,7 +74,7 @@ bool take_record(std::string_view record, std::uint32_t& checksum, WalSummary& s
     if (field.number == 2) stated = field.integer;
     if (field.number == 3) data = field.bytes;
   });
-  // The files before the first one may have been deleted.
+  // Take the initial CRC from the first file, because the files before it may have been deleted.
   if (type == WalType::checksum && checksum == 0) checksum = static_cast<std::uint32_t>(stated);
   checksum = base::crc32c(data, checksum);
   if (!is_message || checksum != stated) return false;
@@ -89,7 +91,7 @@ void read_wal_file(const Input& file, std::uint32_t& checksum, WalSummary& summa
   while (file.size_bytes() - offset >= wal_length_bytes) {
     file.read(offset, wal_length_bytes, bytes);
     const std::uint64_t field = base::ByteReader(bytes).u64();
-    if (field == 0) break;  // the rest was allocated in advance
+    if (field == 0) break;  // The rest of the file is preallocated space.
     const std::uint64_t size_bytes = field & ((1ULL << 56U) - 1);
     const std::uint64_t frame_bytes = wal_length_bytes + size_bytes + (field >> 56U & 7U);
     const bool fits = size_bytes <= wal_record_bytes_max && frame_bytes <= file.size_bytes() - offset;

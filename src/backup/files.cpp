@@ -19,7 +19,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t pipe_read_bytes = 1UL << 20;
-// A long file goes to the disk in steps. One sync of all of it would stall a member's log on the same disk.
+// Writeback of a file is started each time this many bytes have been appended. Syncing a large file all at once would
+// stall the Raft log of a member on the same disk.
 constexpr std::uint64_t write_back_bytes = 1UL << 20;
 
 [[noreturn]] void fail_on(const std::string& what, const std::string& path, int error = errno) {
@@ -36,11 +37,12 @@ struct stat status_of(int fd, const std::string& path) {
 void sync_parent(const std::string& path) {
   const std::string parent = fs::absolute(path).parent_path();
   const int error = base::sync_directory(parent);
-  // Some network file systems have no such sync.
+  // Ignore EINVAL, because some network file systems cannot sync a directory.
   if (error != 0 && error != EINVAL) fail_on("sync", parent, error);
 }
 
-// False while another process holds it. A file system without locks cannot tell.
+// Tries to lock the file, and returns false if another process holds the lock. On a file system without locks it
+// returns true.
 bool try_flock(int fd, int kind) { return ::flock(fd, kind | LOCK_NB) == 0 || errno != EWOULDBLOCK; }
 
 }  // namespace
@@ -129,7 +131,7 @@ void OutputFile::append(std::string_view bytes) {
   size_bytes_ += bytes.size();
   unflushed_bytes_ += bytes.size();
   if (unflushed_bytes_ < write_back_bytes) return;
-  // It does not wait, so it takes no error away from the next sync().
+  // Start the writeback without waiting for it. Waiting could consume a write error that the next sync() has to report.
   ::sync_file_range(fd_.get(), static_cast<off_t>(size_bytes_ - unflushed_bytes_), 0, SYNC_FILE_RANGE_WRITE);
   unflushed_bytes_ = 0;
 }

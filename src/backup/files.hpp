@@ -1,5 +1,6 @@
-// The files of backups on a disk. Blocks the calling thread. A failure leaves as base::FatalError with the file's name:
-// usage where it does not exist, else disk. New files and folders are for their owner alone, because they hold secrets.
+// Reads and writes backup files on disk. All functions block the calling thread. A failure throws base::FatalError with
+// the file's name, and with the exit code `usage` if the file does not exist, or `disk` otherwise. New files and
+// folders are accessible only to their owner, because they contain secrets.
 #pragma once
 
 #include <memory>
@@ -14,14 +15,16 @@ namespace whitewater::backup {
 
 class InputFile final : public Input {
  public:
-  // Its size is that of this moment.
+  // Opens a file for reading. size_bytes() keeps the size at the time of opening, even if the file grows.
   [[nodiscard]] static std::unique_ptr<InputFile> open(const std::string& path);
-  // A pipe is copied into a file without a name in `spool_folder` first.
+  // Opens standard input. If that is a pipe, its content is first copied to an unlinked temporary file in
+  // `spool_folder`.
   [[nodiscard]] static std::unique_ptr<InputFile> of_standard_input(const std::string& spool_folder,
                                                                     const Progress& progress);
   InputFile(std::string name, base::UniqueFd fd);
 
-  // False while a program such as etcd has the file open for writing. Keeps such programs out from then on.
+  // Takes a shared lock on the file, which prevents programs such as etcd from opening it for writing. Returns false if
+  // such a program has the file open already.
   [[nodiscard]] bool try_lock() const;
 
   [[nodiscard]] const std::string& name() const override { return name_; }
@@ -46,12 +49,12 @@ class Directory final : public InputFolder {
   std::string path_;
 };
 
-// A file that gets its final name only when it is whole and durable.
+// An output file that is renamed to its final name only when it is complete and durable.
 class OutputFile {
  public:
-  // Begins it anew under this name. Refuses while another process writes it.
+  // Creates the file, or truncates it if it exists. Throws if another process is writing to it.
   explicit OutputFile(std::string path);
-  // Removes it, unless it was renamed or is to be kept.
+  // Deletes the file, unless rename() or keep() has been called.
   ~OutputFile();
   OutputFile(const OutputFile&) = delete;
   OutputFile& operator=(const OutputFile&) = delete;
@@ -60,7 +63,8 @@ class OutputFile {
   [[nodiscard]] std::uint64_t size_bytes() const { return size_bytes_; }
   void append(std::string_view bytes);
   void sync();
-  // It is of use as far as it got, also under its present name.
+  // Keeps the file under its current name when this object is destroyed. Use it for a file that is useful even when it
+  // is incomplete.
   void keep();
   void rename(const std::string& final_path);
 
@@ -72,29 +76,32 @@ class OutputFile {
   bool is_kept_ = false;
 };
 
-// Changes with every write to a file.
+// The size and modification time of a file. The value changes with every write to the file.
 struct FileStamp {
   std::uint64_t size_bytes = 0;
   std::int64_t changed_unix_ns = 0;
   bool operator==(const FileStamp&) const = default;
 };
-// Nothing when there is no such file.
+// Returns the file's size and modification time, or nullopt if the file does not exist.
 [[nodiscard]] std::optional<FileStamp> stamp_of(const std::string& path);
-// False when the open file was deleted or moved, or another one has its name.
+// Returns whether `path` still refers to the open `file`. It does not if the file was deleted, moved or replaced.
 [[nodiscard]] bool is_at(const base::UniqueFd& file, const std::string& path);
-// The file system of this path, or of the nearest folder above it that exists.
+// Returns the device id of the file system that holds `path`. If the path does not exist, its nearest existing ancestor
+// is used.
 [[nodiscard]] std::uint64_t device_of(const std::string& path);
-// So that the next read shows what the disk holds.
+// Evicts the file from the page cache, so that the next read returns what is on the disk.
 void drop_from_cache(const std::string& path);
 
-// A file without a name, which is gone when it is closed. `content` is for the message.
+// Creates an unlinked temporary file in `folder`, which disappears when it is closed. `content` describes the file's
+// purpose in error messages.
 [[nodiscard]] base::UniqueFd make_spool(const std::string& folder, const std::string& content);
 void write_all(int fd, std::string_view bytes, const std::string& name);
-// Durable when it returns.
+// Renames a file and syncs the target's directory, so that the rename is durable on return.
 void rename_durably(const std::string& from, const std::string& to);
-// Cuts a file off, durably.
+// Truncates a file to `size_bytes` and syncs it.
 void truncate_durably(const std::string& path, std::uint64_t size_bytes);
-// Makes the folder if it is missing, and holds its file `lock`. Not open while another process does.
+// Creates the folder if it is missing, and locks the file `lock` in it. If another process holds that lock, the
+// returned descriptor is not open.
 [[nodiscard]] base::UniqueFd lock_folder(const std::string& path);
 
 }  // namespace whitewater::backup

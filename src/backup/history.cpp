@@ -18,7 +18,8 @@ void set_row(Table& table, const Key& key, const Row& row, bool is_removal) {
 }  // namespace
 
 bool Tables::apply(std::string_view record, bool is_removal) {
-  if (kv::is_standby_record(record)) return true;  // a restored cluster follows no source, and has no fence
+  // Skip the standby state, because a restored cluster neither follows a source nor is fenced.
+  if (kv::is_standby_record(record)) return true;
   if (kv::is_quota_record(record)) {
     const auto quota = kv::decode_quota(record);
     if (quota) set_row(quotas, quota->prefix, *quota, is_removal);

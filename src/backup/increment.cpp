@@ -11,9 +11,11 @@ namespace {
 constexpr std::uint64_t never_verified = UINT64_MAX;
 constexpr std::size_t frame_sum_bytes = 4;
 constexpr std::size_t frame_header_bytes = frame_sum_bytes + 8 + 4;
-// The records, the largest record behind them, and a whole journal.
+// The limit on the size of an increment in a file. It allows for the usual amount of records, one more record of the
+// largest size, and the store's entire journal of lease and auth changes.
 constexpr std::size_t increment_bytes_max = 32UL << 20;
-// So that thousands of tiny records hold the reactor no longer than a few large ones.
+// Each record counts as this many extra bytes towards an increment's size limit. Thousands of tiny records then block
+// the event loop no longer than a few large ones.
 constexpr std::size_t record_work_bytes = 256;
 
 void put_position(base::ByteWriter& writer, kv::RecordId id) {

@@ -1,13 +1,18 @@
-// Increments: what a store has done since a cursor. A member makes one for each question of `whitewater backup`, which
-// appends it to a file with the time of its arrival. Pure; little-endian.
+// An increment holds the changes that a store has made since a cursor. A member produces one for each request
+// (Question) from `whitewater backup`, which appends it to a file together with its arrival time. This code does no
+// I/O. All numbers are little-endian.
 //
-// Cursor: u64 cluster id, u64 main and u32 sub of the last record taken, u64 index of the log.
-// Question: u8 format (1), cursor (all zero: begin now), u64 milliseconds since the backup was verified (all ones: never).
-// Increment: u8 format (1), cursor from, cursor to, u64 compacted revision, u8 whether more follows, u32 number of
-//   records; each record as u64 main, u32 sub, blob (kv/record.hpp); then to the end each change of a lease, user, role or quota
-//   as u64 index, u64 revision, u8 removal, blob.
-// In a file: u32 CRC-32C of the rest, u64 milliseconds since 1970, blob increment. An increment that ends where it
-//   begins notes that nothing had changed by that time.
+// A cursor is: u64 cluster id, u64 main and u32 sub revision of the last record received, u64 Raft log index.
+//
+// A Question is: u8 format (1), cursor, u64 milliseconds since the backup was last verified. An all-zero cursor means
+// "start now", and an age of all ones means "never verified".
+//
+// An increment is: u8 format (1), cursor from, cursor to, u64 compacted revision, u8 whether more follows, u32 number
+// of records. Each record follows as u64 main, u32 sub, blob (kv/record.hpp). The rest holds the changes of leases,
+// users, roles and quotas, each as u64 index, u64 revision, u8 removal, blob.
+//
+// A frame in a file is: u32 CRC-32C of the rest, u64 milliseconds since 1970, blob increment. An increment whose two
+// cursors are equal records that nothing had changed by that time.
 #pragma once
 
 #include <chrono>
@@ -31,20 +36,21 @@ inline constexpr std::uint8_t increment_format = 1;
 
 using Time = std::chrono::sys_time<std::chrono::milliseconds>;
 
-// How far a backup has got. Keys are counted by their records. Leases, users and roles change without a revision, so
-// they are counted by the log.
+// The position that a backup has reached in a cluster's history. Key changes are tracked by their record ids. Leases,
+// users and roles change without a new revision, so their changes are tracked by the Raft log index.
 struct Cursor {
   base::ClusterId cluster;
-  kv::RecordId position;  // with kv::record_sub_meta: at the end of that revision
+  // The id of the last record received. If its sub is kv::record_sub_meta, the cursor is at the end of that revision.
+  kv::RecordId position;
   base::Index index;
   bool operator==(const Cursor&) const = default;
 
   [[nodiscard]] static Cursor after(base::ClusterId cluster, kv::Revision revision, base::Index index) {
     return {cluster, {revision, kv::record_sub_meta}, index};
   }
-  // The newest one with all its records.
+  // Returns the newest revision whose records have all been received.
   [[nodiscard]] kv::Revision revision() const { return position.main - (position.sub == kv::record_sub_meta ? 0 : 1); }
-  // Whoever has got this far has everything that `other` has.
+  // Returns whether a backup at this cursor contains everything that a backup at `other` contains.
   [[nodiscard]] bool covers(const Cursor& other) const {
     return cluster == other.cluster && position >= other.position && index >= other.index;
   }
@@ -55,10 +61,10 @@ struct Question {
   std::optional<std::chrono::milliseconds> verified_age;
 };
 [[nodiscard]] std::string encode(const Question& question);
-// Errors: malformed, unsupported_version.
+// Decodes a backup's request for an increment. Fails with `malformed` or `unsupported_version`.
 [[nodiscard]] base::Result<Question> decode_question(std::string_view bytes);
 
-// Points into the bytes that it was decoded from.
+// A decoded increment. Its records point into the bytes that it was decoded from.
 struct Increment {
   Cursor from;
   Cursor to;
@@ -67,22 +73,24 @@ struct Increment {
   std::vector<kv::RecordWrite> records;
   std::vector<kv::TableChange> table_changes;
 };
-// Errors: malformed, unsupported_version.
+// Decodes an increment. Fails with `malformed` or `unsupported_version`.
 [[nodiscard]] base::Result<Increment> decode_increment(std::string_view bytes);
 
-// Why a store cannot tell what happened after a cursor.
+// The reason why a store cannot provide the changes after a cursor.
 struct Gap {
   std::string reason;
 };
-// The encoded increment after `cursor`, with about `bytes_max` of records. Bounded work on the store's thread.
+// Returns the encoded increment after `cursor`, with up to about `bytes_max` of records, or a Gap if the store cannot
+// provide it. It runs on the store's thread and does a bounded amount of work.
 [[nodiscard]] std::variant<std::string, Gap> make_increment(const kv::Store& store, base::ClusterId cluster,
                                                             Cursor cursor, std::size_t bytes_max);
 
-// The encoded increment from `at` to `at`.
+// Returns an encoded increment without changes, which begins and ends at `at`.
 [[nodiscard]] std::string empty_increment(const Cursor& at);
 
 [[nodiscard]] std::string frame_increment(Time time, std::string_view encoded);
-// Visits the increments of a file until `visit` returns false or one is damaged. Returns the bytes before that one.
+// Visits the increments of a file until `visit` returns false or an increment is damaged. Returns the offset of the
+// increment at which it stopped, or the file's size if it visited them all.
 std::uint64_t for_each_increment(const Input& file, const std::function<bool(Time, const Increment&)>& visit);
 
 }  // namespace whitewater::backup

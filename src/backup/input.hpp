@@ -1,5 +1,5 @@
-// What a backup is read from: a file that can be read at any place, and a folder of such files. Implemented by files.hpp
-// and by the tests. A failure to read leaves as base::FatalError.
+// The interfaces through which a backup is read: a file with random access, and a folder of such files. They are
+// implemented in files.hpp and by the tests. A failed read throws base::FatalError.
 #pragma once
 
 #include <cstdint>
@@ -16,13 +16,13 @@ class Input {
  public:
   virtual ~Input() = default;
 
-  // For messages.
+  // Returns the name to use for this file in messages.
   [[nodiscard]] virtual const std::string& name() const = 0;
   [[nodiscard]] virtual std::uint64_t size_bytes() const = 0;
-  // Replaces `out`. The range lies within size_bytes().
+  // Reads `count` bytes at `offset` into `out`, replacing its content. The range must lie within size_bytes().
   virtual void read(std::uint64_t offset, std::size_t count, std::string& out) const = 0;
 
-  // `what` continues a sentence that begins with the file's name.
+  // Throws base::FatalError (corrupt) with a message that consists of the file's name followed by `what`.
   [[noreturn]] void refuse(const std::string& what) const {
     throw base::FatalError(base::ExitCode::corrupt, name() + " " + what);
   }
@@ -35,11 +35,12 @@ class InputFolder {
 
   [[nodiscard]] virtual const std::string& name() const = 0;
   [[nodiscard]] virtual std::vector<std::string> list() const = 0;
-  // Null when there is no such file.
+  // Opens a file in this folder. Returns null if the file does not exist.
   [[nodiscard]] virtual std::unique_ptr<Input> open(const std::string& file) const = 0;
 };
 
-// Called often during long work, with the bytes that are done. A total of zero is not known.
+// A callback that long operations call frequently to report how many bytes they have processed. `total_bytes` is zero
+// if the total is unknown.
 using Progress = std::function<void(const char* step, std::uint64_t done_bytes, std::uint64_t total_bytes)>;
 
 }  // namespace whitewater::backup

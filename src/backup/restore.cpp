@@ -22,15 +22,16 @@ namespace {
 
 constexpr std::string_view origin_prefix = "restored ";
 constexpr std::string_view origin_limit_word = " after ";
-// Until 2056 these give revisions of at most 14 digits, which Lua and JavaScript still print exactly. All founders must
-// calculate alike, so neither ever changes.
-constexpr std::int64_t revision_epoch_unix_s = 1'735'689'600;  // 2025-01-01
+// These two constants convert the time of the bootstrap into a revision. Until 2056 the revisions have at most 14
+// digits, which Lua and JavaScript still print exactly. All initial members must compute the same revision, so neither
+// constant may ever change.
+constexpr std::int64_t revision_epoch_unix_s = 1'735'689'600;  // This is 2025-01-01 at 00:00 UTC.
 constexpr kv::Revision revisions_per_second = 100'000;
 constexpr std::size_t origin_hash_bytes = 12;
 constexpr std::size_t restore_chunk_bytes = 256UL << 10;
 constexpr std::size_t shown_name_bytes = 100;
 
-// Keys and names may hold any bytes.
+// Quotes, escapes and shortens a key or name for a message, because it may contain arbitrary bytes.
 std::string shown(std::string_view name) {
   const auto is_plain = [](unsigned char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
   return "\"" + base::hex_escaped(name.substr(0, shown_name_bytes), is_plain) +
@@ -74,7 +75,8 @@ struct Restore::Survey {
   };
   struct Large {
     kv::RecordId id;
-    std::string refusal;  // empty: within the limit
+    // The error message if the record exceeds the size limit, or empty if it does not.
+    std::string refusal;
   };
   boost::unordered_flat_map<std::string, Key> alive;
   std::vector<Large> large;
@@ -91,7 +93,8 @@ Restore::Restore(const History& history, RestoreOptions options, Progress progre
   meta_.compacted = history.compacted();
   std::string limit;
   if (options.bump != 0) {
-    // In whole bumps, so that members that read the folder of a running backup come to the same revision.
+    // Move the revision by a whole number of bumps. Members that read the folder of a running backup at slightly
+    // different times then arrive at the same revision.
     const kv::Revision later = std::max<kv::Revision>(options.seen - saved, 0);
     const kv::Revision bumps = 1 + (later + options.bump / 2) / options.bump;
     if (bumps > (revision_max - saved) / options.bump) refuse("cannot have its revision moved that far");
@@ -99,7 +102,8 @@ Restore::Restore(const History& history, RestoreOptions options, Progress progre
     if (options.follows_founding_time)
       limit = std::string(origin_limit_word) + std::to_string(bumps == 1 ? saved : meta_.current);
   }
-  // The founding may set a revision below the bump.
+  // If the time of the bootstrap sets the revision, it may be lower than the bumped one. In that case, store the lease,
+  // auth and quota records at the backup's revision.
   tables_revision_ = limit.empty() ? meta_.current : saved;
   meta_.compaction_finished = meta_.compacted;
   check_sizes(survey);
@@ -119,8 +123,8 @@ void Restore::refuse(const std::string& what) const {
   throw base::FatalError(base::ExitCode::corrupt, history_.name() + " " + what);
 }
 
-// Finds what the compaction has made obsolete, by the store's rule: a watch may begin at the compacted revision, so the
-// deletions of that revision stay.
+// Scans all key records, and collects those that a compaction at `compacted` makes obsolete. As in the store, deletions
+// at exactly that revision are kept, because a watch may start there.
 void Restore::read_keys(Survey& survey, kv::Revision compacted) {
   std::uint64_t done_bytes = 0;
   std::string key;
@@ -169,7 +173,8 @@ void Restore::check_sizes(const Survey& survey) {
 void Restore::encode_tables(Tables tables, const Survey& survey) {
   std::size_t lost_leases = 0;
   for (const auto& [key, state] : survey.alive) {
-    // etcd keeps such a key for ever. The store needs the lease, so it gets the longest time there is.
+    // If a key's lease is missing, etcd keeps the key forever. This store requires the lease to exist, so create it
+    // with the maximum TTL.
     const kv::Lease lasting{.id = state.lease, .ttl_seconds = kv::ttl_seconds_max};
     if (state.lease != 0 && tables.leases.emplace(static_cast<std::uint64_t>(state.lease), lasting).second)
       ++lost_leases;
@@ -180,7 +185,8 @@ void Restore::encode_tables(Tables tables, const Survey& survey) {
                     lost_leases, history_.name()));
   }
   for (auto& [id, lease] : tables.leases) {
-    // No backup knows of the last renewal. A lease must not end early, so it gets its whole time.
+    // Give each lease its full TTL. The backup does not know when the lease was last renewed, and a lease must not
+    // expire early.
     lease.remaining_seconds = 0;
     table_records_.push_back(kv::encode_record(lease));
   }

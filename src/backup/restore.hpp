@@ -1,14 +1,16 @@
-// Restore: turns a history into the store that a new cluster is founded with. It reads the history twice. The first
-// pass finds everything that would refuse it, so that nothing is written in vain. The second one makes the store, as a
-// stream of the snapshots that members send each other (kv/snapshot.hpp). Holds the live keys in memory, but no value.
-// Pure; the same history and options give the same bytes. A refusal leaves as base::FatalError (corrupt).
+// Restore turns a backed-up History into the store with which a new cluster is bootstrapped. It reads the history
+// twice. The first pass finds every reason to reject the history, before anything is written. The second pass produces
+// the store as a stream, in the format of the snapshots that members send each other (kv/snapshot.hpp). Restore holds
+// the live keys in memory, but no values. It does no I/O itself, and the same history and options always give the same
+// bytes. A rejection throws base::FatalError (corrupt).
 //
-// The stream: frames of u8 kind and a blob. One header (1), the chunks (2), and the total (3): u64 records, u32 checksum.
+// The stream consists of frames, each with a u8 kind and a blob. One header frame (1) is followed by the chunks (2) and
+// by the total (3), which holds the u64 record count and the u32 checksum.
 //
-// The store has applied entry 1, which stands for the founding of its cluster. Until then it has no configuration, and
-// that field holds its origin: "restored " and a hash of the content. " after REVISION" follows if the time of the founding
-// is to set the revision. An earlier version takes these words for a part of the origin, so it founds no cluster with
-// members that understand them.
+// The new store has applied entry 1, which represents the bootstrap of its cluster. Until the bootstrap it has no
+// configuration, so that field holds its origin instead: "restored " and a hash of the content. " after REVISION" is
+// appended if the time of the bootstrap is to determine the revision. An earlier version treats this suffix as part of
+// the origin, so it never bootstraps a cluster together with members that understand the suffix.
 #pragma once
 
 #include <functional>
@@ -22,23 +24,27 @@
 
 namespace whitewater::backup {
 
-// More writes than a cluster takes between a backup and its loss.
+// The default amount by which a restore bumps the revision. It exceeds the number of writes that a cluster accepts
+// between its last backup and its loss.
 inline constexpr kv::Revision revision_bump_default = 1'000'000'000;
 
 enum class RestoreFrame : std::uint8_t { header = 1, chunk = 2, total = 3 };
 
 struct RestoreOptions {
-  // Moves the revision forward and marks everything before it as compacted. Zero keeps revisions and history.
+  // The amount by which the revision is moved forward. All earlier revisions are then marked as compacted. Zero
+  // preserves the revisions and the history.
   kv::Revision bump = 0;
-  // The newest revision that clients are known to have seen. The bump is repeated until it is well beyond.
+  // The newest revision that clients are known to have seen. `bump` is added repeatedly until the new revision is well
+  // above this one.
   kv::Revision seen = 0;
-  // The bump only stands in for revision_at_founding(). No bump can tell a second restore of a backup from the first.
+  // Whether the final revision is derived from the time of the bootstrap (revision_at_founding()), with `bump` only as
+  // a fallback. A fixed bump would give two restores of the same backup the same revisions.
   bool follows_founding_time = false;
 };
 
 struct RestoreSummary {
-  kv::Revision saved_revision = 1;  // of the history
-  kv::Revision revision = 1;        // of the new store
+  kv::Revision saved_revision = 1;  // The revision at which the backup ends.
+  kv::Revision revision = 1;        // The revision of the restored store.
   kv::Revision compacted = -1;
   std::uint64_t keys = 0;
   std::uint64_t leases = 0;
@@ -50,21 +56,23 @@ struct RestoreSummary {
   std::vector<std::string> warnings;
 };
 
-// The origin of a restored store that has not founded its cluster yet; else empty.
+// Returns the origin (the hash of the restored data) from the configuration field of a restored store that has not
+// bootstrapped its cluster yet. Returns an empty string for any other store.
 [[nodiscard]] std::string origin_of(std::string_view configuration);
-// The revision at which such a store goes on when its cluster is founded at this time, in seconds since 1970. It grows
-// faster than a cluster writes, so it is beyond every revision of the clusters before. Nothing: the store keeps its
-// revision, because its restore has said so or the clock is behind the backup.
+// Returns the revision at which a restored store continues if its cluster is bootstrapped at `founded_at`, in seconds
+// since 1970. The result grows faster with time than a cluster can write, so it exceeds every revision of the earlier
+// clusters. Returns nullopt if the store keeps its revision, either because the restore asked for that or because the
+// clock would give a revision that is not above the backup's.
 [[nodiscard]] std::optional<kv::Revision> revision_at_founding(std::string_view configuration,
                                                                std::uint32_t founded_at);
 
 class Restore {
  public:
-  // The first pass. `history` outlives it.
+  // Runs the first pass, which validates the history. `history` must outlive this object.
   Restore(const History& history, RestoreOptions options, Progress progress);
 
   [[nodiscard]] const RestoreSummary& summary() const { return summary_; }
-  // The second pass: hands over one frame after the other.
+  // Runs the second pass, which calls `take` with each frame of the restored store in order.
   void write(const std::function<void(std::string_view)>& take) const;
 
  private:
@@ -79,8 +87,10 @@ class Restore {
   Progress progress_;
   RestoreSummary summary_;
   kv::StoreMeta meta_;
-  kv::Revision tables_revision_ = 1;    // names the table records
-  std::vector<kv::RecordId> obsolete_;  // ascending
+  // The main revision in the record ids of the leases, users, roles and quotas.
+  kv::Revision tables_revision_ = 1;
+  // The ids of the records that the compaction has made obsolete, in ascending order.
+  std::vector<kv::RecordId> obsolete_;
   std::vector<std::string> table_records_;
 };
 

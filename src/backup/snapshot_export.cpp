@@ -10,11 +10,12 @@
 namespace whitewater::backup {
 namespace {
 
-// Of one call: about half a millisecond.
+// The limits on the work of one call, which keep it to about half a millisecond.
 constexpr std::size_t slice_bytes = 256UL << 10;
 constexpr std::size_t slice_records = 1024;
 
-// Writes the next rows after `last`. True when the table has ended.
+// Writes the next batch of rows after the key `last`, and updates `last`. Returns true when it reaches the end of the
+// table.
 template <class Key, class Row, class Write>
 bool write_rows(const std::map<Key, Row>& table, std::optional<Key>& last, Write write) {
   auto row = last ? table.upper_bound(*last) : table.begin();
@@ -94,7 +95,8 @@ std::optional<BoltMeta> SnapshotExport::write_some() {
       break;
     case Stage::rest:
       write_rest();
-      // As in etcd, a later state has a higher transaction. bbolt's own files begin at 2.
+      // Derive the transaction id from the applied index, so that a later state has a higher id, as in etcd. bbolt's
+      // own files start at 2.
       return writer.finish(meta_.applied.value + meta_pages);
   }
   return std::nullopt;
@@ -123,12 +125,14 @@ bool SnapshotExport::write_keys() {
     throw kv::StoreDamage(sentence);
   });
   if (has_more) return false;
-  // etcdutl takes the revision from the last record alone, also to move it ahead. It writes an empty one itself then.
+  // If no record has the current revision, add an empty record with that revision. etcdutl takes the revision only from
+  // the last record, also when it bumps the revision, and it writes such an empty record itself in that case.
   if (meta_.current > pass_.last_change) pass_.writer.add(encode_revision({meta_.current, 0}), {});
   return true;
 }
 
-// The file names no storage version, so that every etcd from 3.4 on takes it. A restore adds the members.
+// Writes the remaining buckets. The file states no storage version, so that every etcd since 3.4 accepts it. The member
+// buckets stay empty, because a restore fills them.
 void SnapshotExport::write_rest() {
   BoltWriter& writer = pass_.writer;
   writer.add(auth_enabled_key, std::string(1, tables_.auth.is_enabled ? 1 : 0));

@@ -1,6 +1,6 @@
-// SnapshotExport: a view of the store as etcd's snapshot file: a bbolt database, and then its SHA-256. Nothing is
-// written to a disk. It reads the view twice, because the file begins with its size (bolt_writer.hpp). Holds the leases,
-// users and roles in memory, and no key. Pure; each call does bounded work.
+// SnapshotExport streams a view of the store in etcd's snapshot format, which is a bbolt database followed by its
+// SHA-256. It writes nothing to disk. It reads the view twice, because the file begins with its size (bolt_writer.hpp).
+// It holds the leases, users and roles in memory, but no keys. Each call does a bounded amount of work.
 #pragma once
 
 #include <memory>
@@ -19,14 +19,15 @@ class SnapshotExport {
   SnapshotExport(std::unique_ptr<kv::BackendView> view, Provenance provenance);
 
   [[nodiscard]] const kv::StoreMeta& meta() const { return meta_; }
-  // The first pass. Returns how many bytes it has gone on by; call it until is_measured().
+  // Runs one step of the first pass, which measures the file. Returns the number of bytes measured in this step. Call
+  // it until is_measured() is true.
   std::size_t measure_some();
   [[nodiscard]] bool is_measured() const { return layout_.has_value(); }
-  // Of the database that take() has not returned yet.
+  // Returns the number of bytes of the database that take() has not returned yet.
   [[nodiscard]] std::uint64_t remaining_bytes() const { return remaining_bytes_; }
-  // The second pass: the next `bytes_max` bytes of the database, or its rest.
+  // Runs one step of the second pass. Returns the next `bytes_max` bytes of the database, or fewer at its end.
   [[nodiscard]] std::string take(std::size_t bytes_max);
-  // The end of the file, once no bytes remain.
+  // Returns the SHA-256 that ends the file. Call it once remaining_bytes() is zero.
   [[nodiscard]] std::string take_digest();
 
  private:
@@ -40,9 +41,10 @@ class SnapshotExport {
     std::optional<std::string> last_name;
   };
 
-  // Returns the file's meta record at the end of the pass.
+  // Generates the next part of the file. Returns the file's meta record when the pass is complete, and nullopt before
+  // that.
   std::optional<BoltMeta> write_some();
-  // True when the bucket has ended.
+  // Writes the next batch of key records. Returns true when all have been written.
   bool write_keys();
   void write_rest();
 
@@ -53,7 +55,7 @@ class SnapshotExport {
   Pass pass_;
   std::optional<BoltMeta> layout_;
   std::uint64_t remaining_bytes_ = 0;
-  std::size_t taken_bytes_ = 0;  // of the writer's output
+  std::size_t taken_bytes_ = 0;  // The number of bytes of the writer's output that take() has already returned.
   base::Sha256 digest_;
 };
 

@@ -11,12 +11,14 @@
 namespace whitewater::backup {
 namespace {
 
-// A database is a whole number of these. That is how etcd's own tools tell whether a digest follows.
+// The size of a database is always a multiple of this. etcd's own tools use that fact to detect whether a digest
+// follows the database.
 constexpr std::uint64_t sector_bytes = 512;
 constexpr std::size_t digest_read_bytes = 1UL << 20;
 constexpr std::string_view newest_storage_version = "3.7";
 
-// "3.10.0" is after "3.7.0".
+// Returns whether this version can read etcd's storage version `version`. The lengths are compared too, because
+// "3.10.0" is newer than "3.7.0" although it sorts before it.
 bool is_known_storage_version(std::string_view version) {
   const std::string_view minor = version.substr(0, version.rfind('.'));
   return minor.size() == newest_storage_version.size() && minor <= newest_storage_version;
@@ -67,7 +69,8 @@ void SnapshotFile::check_digest(const Progress& progress) const {
 void SnapshotFile::read_marks() {
   bolt_->for_each(bucket::meta, [&](std::string_view key, std::string_view value) {
     if (key == applied_index_key) applied_ = base::Index(from_big_endian(value).value_or(0));
-    // Only etcd's files have members. An etcd that was restored from our file still holds that file's key.
+    // Ignore the provenance if the file lists members, which only etcd's files do. An etcd that was restored from a
+    // Whitewater snapshot still holds the provenance of that snapshot.
     if (key == provenance_key && members().empty()) provenance_ = decode_provenance(value);
     if (key == "storageVersion" && !is_known_storage_version(value)) {
       file_->refuse("is of an etcd after " + std::string(newest_storage_version) +

@@ -1,5 +1,6 @@
-// SnapshotFile: reads a snapshot of Whitewater or of etcd 3.4 to 3.7, or the database in etcd's data directory, which is
-// the same without the SHA-256 at its end. Pure; a file that cannot be used leaves as base::FatalError (corrupt).
+// SnapshotFile reads a snapshot of Whitewater or of etcd 3.4 to 3.7. It also reads the database in etcd's data
+// directory, which has the same format without the SHA-256 at the end. It does I/O only through Input, and throws
+// base::FatalError (corrupt) if the file cannot be used.
 #pragma once
 
 #include <memory>
@@ -14,27 +15,29 @@ namespace whitewater::backup {
 
 enum class Digest : std::uint8_t {
   required,
-  optional,  // checked if the file has one
+  optional,  // The SHA-256 is verified only if the file has one.
 };
 
 enum class CorruptAlarm : std::uint8_t { refuses, is_ignored };
 
 class SnapshotFile final : public History {
  public:
-  // Reads the whole file if it has a digest.
+  // Opens and validates the snapshot. If it ends in a SHA-256, the constructor reads the whole file to verify it.
   SnapshotFile(std::unique_ptr<Input> file, Digest digest, const Progress& progress,
                CorruptAlarm alarm = CorruptAlarm::refuses);
 
   [[nodiscard]] bool has_digest() const;
-  // The last entry of the Raft log that the file holds.
+  // Returns the index of the last Raft log entry that was applied to this snapshot.
   [[nodiscard]] base::Index applied_index() const { return applied_; }
-  // The ids of etcd's members.
+  // Returns the ids of the etcd members that the file lists.
   [[nodiscard]] std::vector<std::uint64_t> members() const;
-  // Nothing in the file of an etcd, or of an earlier version.
+  // Returns which cluster saved the snapshot, and when. Returns nullopt for a file from etcd or from an earlier version
+  // of Whitewater.
   [[nodiscard]] const std::optional<Provenance>& provenance() const { return provenance_; }
-  // The members that etcd has marked CORRUPT. The file does not say which member it is from.
+  // Returns the ids of the members for which etcd has raised a CORRUPT alarm. The file does not record which member it
+  // was taken from.
   [[nodiscard]] std::vector<std::uint64_t> corrupt_members() const;
-  // One of these alarms is a standby's fence.
+  // Returns whether one of the file's CORRUPT alarms is the fence that a standby set when it took over from this etcd.
   [[nodiscard]] bool is_fenced() const;
   void check_no_corrupt_alarm() const;
 

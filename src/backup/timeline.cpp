@@ -7,14 +7,16 @@ namespace {
 
 constexpr std::size_t moments_max = 8;
 
-// Takes what the backup has received, in the order of the history.
+// Consumes a backup's snapshots and increments in the order of the history, and finds the states that were current at
+// the wanted time.
 class Timeline {
  public:
   Timeline(Time wanted, std::vector<BackupFile> fulls) : wanted_(wanted), fulls_(std::move(fulls)) {}
 
   void on_increment(const BackupFile& file, Time time, const Increment& increment) {
     for (; next_full_ < fulls_.size() && increment.to.covers(fulls_[next_full_].at); ++next_full_) {
-      // A snapshot that the increments hold too counts only where it came first. Its download takes time.
+      // If the increments also contain a snapshot's state, use the snapshot's time only if the snapshot arrived first.
+      // Downloading a snapshot takes time, so the increments may have been earlier.
       const BackupFile& full = fulls_[next_full_];
       const bool is_bridged = continues(increment.from);
       const bool came_first = full.time <= time && (!last_ || last_->time <= full.time);
@@ -47,7 +49,7 @@ class Timeline {
       last_->next_time = next.time;
       last_->next_revision = next.at.revision();
       last_->is_quiet = is_bridged && is_empty;
-      // A damaged file is no obstacle if other files hold the same changes.
+      // Ignore a damaged file if other files contain the same changes.
       if (is_bridged) last_->obstacle.clear();
       if (!is_bridged) on_damage("changes are missing before " + file.name());
       add(*last_);

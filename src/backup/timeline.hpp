@@ -1,5 +1,6 @@
-// Where in the history of a cluster its backup was at a time of day. The times in a folder are those of the backup's
-// clock, which may have jumped, so only the order of the history is trusted. Pure; reads all increments of the cluster.
+// Finds the point in a cluster's history that its backup had reached at a given wall-clock time. The times in a backup
+// folder come from the backup's clock, which may have jumped, so only the order of the history is trusted. The search
+// reads all increments of the cluster, and does I/O only through InputFolder.
 #pragma once
 
 #include <optional>
@@ -10,29 +11,36 @@
 
 namespace whitewater::backup {
 
-// A backup that keeps up records an increment at least this often, or notes afterwards that nothing has changed.
+// A backup that is keeping up records an increment at least this often, or records afterwards that nothing changed in
+// the meantime.
 inline constexpr auto silence_max = std::chrono::seconds(2);
 
-// The last state that the backup had received by a time, and what it received next.
+// The last state that the backup had received by a given time, and what it received next.
 struct Moment {
   Cursor at;
   Time time;
-  std::optional<Time> next_time{};  // nothing: the backup ends here
+  // The time at which the backup received the next state, or nullopt if the backup ends here.
+  std::optional<Time> next_time{};
   kv::Revision next_revision = 0;
-  bool is_quiet = false;   // nothing has changed until next_time
-  std::string obstacle{};  // the gap or the damage that follows; empty: none
-  bool is_behind = false;  // the member had more changes to send
+  // Whether it is known that nothing changed between `time` and `next_time`.
+  bool is_quiet = false;
+  // A description of the gap or damage that follows this state, or empty if none does.
+  std::string obstacle{};
+  // Whether the backup was lagging behind, because the member had more changes to send.
+  bool is_behind = false;
 
-  // The backup is known to have been up to date at this time, which lies before next_time.
+  // Returns whether the backup is known to have been up to date at `wanted`, which must be before `next_time`.
   [[nodiscard]] bool is_current_at(Time wanted) const {
     return !is_behind && (is_quiet || wanted - time <= silence_max);
   }
 };
 
 struct Moments {
-  // Empty: the backup begins later. At most a few.
+  // The states that match the requested time, up to a small limit. The list is empty if the backup begins after that
+  // time.
   std::vector<Moment> found;
-  // The clock has gone back across the time, so it has shown that time more than once or has skipped it.
+  // Whether the backup's clock jumped back across the requested time, so that it showed that time more than once or
+  // skipped it.
   bool is_ambiguous = false;
 };
 [[nodiscard]] Moments moments_at(const InputFolder& folder, const Catalog& catalog, base::ClusterId cluster, Time time,
