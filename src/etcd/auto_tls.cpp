@@ -23,7 +23,8 @@ bool file_holds(const std::string& path, const std::string& text) {
   return size_of_file(path) == text.size() && std::string(std::istreambuf_iterator<char>(file), {}) == text;
 }
 
-// If that fails, the server says which file it cannot read.
+// Writes a file that only its owner may access. Errors are ignored here, because the server later reports the file that
+// it cannot read.
 void write_for_owner(const std::filesystem::path& path, const std::string& text) {
   std::error_code error;
   const mode_t mask = ::umask(077);
@@ -45,7 +46,7 @@ void make_files(const Translation& translation) {
   if (path.empty() || (!translation.replaces_secret && size_of_file(path) > 0)) return;
   std::string secrets;
   for (const std::string& seed : translation.secret_seeds) secrets += net::hexadecimal(base::sha256(seed)) + '\n';
-  // A restart on a full volume must not empty the file.
+  // Rewrite the file only if its content differs, so that a restart on a full volume does not leave it empty.
   if (!file_holds(path, secrets)) write_for_owner(path, secrets);
 }
 

@@ -1,4 +1,4 @@
-// Writes the files that --auto-tls and --peer-auto-tls stand for, before the server starts.
+// Generates the certificate and secret files for --auto-tls and --peer-auto-tls before the server starts.
 #pragma once
 
 #include "etcd/translation.hpp"

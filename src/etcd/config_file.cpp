@@ -14,13 +14,14 @@
 namespace whitewater::etcd {
 namespace {
 
-// Aliases can make a list far longer than its file.
+// The limit on the size of one setting's value. YAML aliases can make a list far longer than the file that contains it.
 constexpr std::size_t value_bytes_max = 64UL << 10;
 
 struct Section {
   std::string_view key;
   std::string_view flag_prefix;
-  std::string_view allowed_prefix;  // of allowed-cn and allowed-hostname; empty: this is no TLS section
+  // The flag prefix for the keys allowed-cn and allowed-hostname. It is empty if this is not a TLS section.
+  std::string_view allowed_prefix;
 };
 constexpr Section sections[] = {{"client-transport-security", "", "client-cert-"},
                                 {"peer-transport-security", "peer-", "peer-cert-"},
@@ -28,7 +29,8 @@ constexpr Section sections[] = {{"client-transport-security", "", "client-cert-"
                                 {"socket-options", "socket-", ""}};
 constexpr Section top_level;
 
-// A list is joined by commas, as in a flag. Nothing for what no flag could say.
+// Returns a YAML value as the text of a flag, joining a list with commas. Returns nullopt for a value that no flag can
+// express.
 std::optional<std::string> text_of(const YAML::Node& node) {
   if (node.IsNull()) return "";
   if (node.IsScalar()) return node.Scalar().size() <= value_bytes_max ? std::optional(node.Scalar()) : std::nullopt;
@@ -50,13 +52,14 @@ class ConfigReader {
     if (!map.IsMap()) return out_.refuse(place_of(map.Mark()) + "lines of the form `key: value` are expected here");
     for (const auto& entry : map) {
       if (!out_.refusal.empty()) return;
-      // Go's reader ignores the case of keys.
+      // Fold the key's case, because etcd's YAML parser ignores the case of keys.
       const std::string key = options::folded(entry.first.Scalar());
       const auto* inner = std::ranges::find(sections, key, &Section::key);
       if (section.key.empty() && inner != std::end(sections)) {
         read_map(entry.second, *inner);
       } else if (section.key == "discovery-config" && (key == "secure" || key == "auth")) {
-        continue;  // how to reach the service, which is never asked
+        // Skip the settings for connecting to the discovery service, which Whitewater never contacts.
+        continue;
       } else {
         read_value(key, entry.second, section, place_of(entry.first.Mark()) + key + ": ");
       }
@@ -77,7 +80,8 @@ class ConfigReader {
       return out_.refuse(place + (flag == nullptr ? "etcd has no such section" : "takes one value, or a list"));
     if (text->empty()) return;
     if (flag == nullptr || flag->name == "config-file" || flag->name == "help" || flag->name == "version") {
-      // etcd has this key in both TLS sections, and checks the names of members alone.
+      // Silently ignore unknown keys that are false. Also ignore skip-client-san-verification, which etcd accepts in
+      // both TLS sections although it checks only the names of peers.
       if (*text == "false" || key == "skip-client-san-verification") return;
       if (key == "allowed-cn" && section.key == "client-transport-security") {
         return out_.refuse(place + "is not supported for clients: use allowed-hostname, or users and client-cert-auth");
@@ -86,14 +90,15 @@ class ConfigReader {
       out_.warnings.push_back(place + "unknown key, ignored" + (flag == nullptr ? suggest_flag(key) : ""));
       return;
     }
-    // The file gives durations as numbers of nanoseconds.
+    // In etcd's configuration file, a duration may be a plain number of nanoseconds.
     const bool is_duration = flag->name == "watch-progress-notify-interval" || flag->name == "corrupt-check-time" ||
                              flag->name == "compact-hash-check-time" || flag->name.starts_with("warning-");
     if (is_duration && options::parse_count(*text)) *text += "ns";
     const std::string name(flag->name);
     const std::string earlier = settings_.value_of(name, "");
     if (const std::string problem = settings_.set(*flag, *text); !problem.empty()) return out_.refuse(place + problem);
-    // Tools write the old name of a setting beside the new one, with its default.
+    // A setting may appear twice, because tools write its old name, with the default value, next to its new name. Track
+    // the keys to distinguish that case from a repeated key.
     const bool is_repeated = !keys_.insert(std::string(section.key) + "/" + key).second;
     if (earlier.empty() || earlier == settings_.value_of(name, "")) return;
     if (flag->is_guard) return out_.refuse(place + "was given another value before");
@@ -113,7 +118,8 @@ class ConfigReader {
 }  // namespace
 
 Settings read_config_file(const std::string& path, const std::string& text, Translation& out) {
-  // A template that failed leaves such a file. With the defaults the member would found a new cluster in another folder.
+  // Refuse an empty file, which a failed template can leave. With only default settings, the member would bootstrap a
+  // new cluster in a different data directory.
   const std::string lines = base::with_line_feeds(text);
   if (base::trimmed(lines).empty()) out.refuse(path + ": the file is empty");
   ConfigReader reader(path, out);

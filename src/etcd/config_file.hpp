@@ -1,4 +1,4 @@
-// etcd's configuration file, in YAML, as settings under the names of its flags. Pure.
+// Parses etcd's YAML configuration file into settings that are keyed by etcd's flag names. It does no I/O.
 #pragma once
 
 #include <string>
@@ -8,8 +8,9 @@
 
 namespace whitewater::etcd {
 
-// `path` is for the messages. Like etcd it passes over an unknown key, but with a warning. An unknown section, or an
-// unknown key of a TLS section, is refused: it may be a misspelt guard.
+// Parses the configuration in `text`. `path` is used only in messages. An unknown key is ignored as in etcd, but causes
+// a warning. An unknown section, or an unknown key in a TLS section, is refused, because it may be a misspelt security
+// setting.
 [[nodiscard]] Settings read_config_file(const std::string& path, const std::string& text, Translation& out);
 
 }  // namespace whitewater::etcd

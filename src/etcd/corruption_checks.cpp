@@ -11,11 +11,12 @@
 namespace whitewater::etcd {
 namespace {
 
-// Of the option. A test loads both.
+// The default and the minimum of the option --scrub-interval-ms. A test checks both against the option itself.
 constexpr std::uint64_t scrub_interval_ms_default = 86'400'000;
 constexpr std::uint64_t scrub_interval_ms_min = 1'000;
 
-// A gate that is on sets its flag. Other gates have no effect.
+// Returns `settings` with the equivalent flag set for each enabled corruption-check feature gate. Other gates only
+// cause a warning.
 Settings with_gates(Settings settings, Translation& out) {
   std::vector<std::string> others;
   for (const std::string& gate : options::split_list(settings.value_of("feature-gates", ""))) {
@@ -36,7 +37,7 @@ Settings with_gates(Settings settings, Translation& out) {
   return settings;
 }
 
-// UINT64_MAX where the flag asks for no check.
+// Returns the check interval that `flag` requests, in milliseconds, or UINT64_MAX if it requests no check.
 std::uint64_t interval_ms_of(const Settings& settings, const std::string& flag, Translation& out) {
   const std::string text = settings.value_of(flag, "0");
   const auto time = parse_go_duration(text);

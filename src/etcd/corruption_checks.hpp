@@ -1,6 +1,6 @@
-// etcd's checks for corruption, by their flags and by their feature gates, as options of the scrub and of the comparison
-// between members. Those run in any case, so a flag can only ask for more: a comparison at the start, or a shorter
-// interval. Pure.
+// Translates etcd's flags and feature gates for corruption checks into options for Whitewater's scrub and its
+// comparison of stores between members. Both always run, so a flag can only request more checking: a comparison at
+// startup, or a shorter interval. This code does no I/O.
 #pragma once
 
 #include <map>

@@ -10,10 +10,11 @@
 namespace whitewater::etcd {
 namespace {
 
-// Flags with a common fate. Behind a name, ? marks a switch, ?* one that takes any value, and ! a guard.
+// A group of flags that share an effect and a help text. A suffix on a name describes the flag: "?" marks a boolean
+// switch, "?*" a switch that accepts any value, and "!" a security setting.
 struct Group {
   Effect effect;
-  std::string_view names;  // between commas
+  std::string_view names;  // The names of the flags, separated by commas.
   std::string_view text;
   std::string_view neutral = {};
 };
@@ -102,7 +103,8 @@ constexpr Group groups[] = {
     {warned, "debug?, log-output, log-package-levels", "use --log-level and --log-outputs"},
     {warned, "enable-distributed-tracing?, enable-pprof?, max-learners, memory-mlock?, socket-reuse-port?",
      "Whitewater does not have it"},
-    // Not `config`, which etcd ignores too: who writes it means config-file, and would get a new cluster.
+    // This list omits `config`, although etcd ignores that flag too. A user who passes it means --config-file, and
+    // ignoring it would bootstrap a new cluster.
     {warned,
      "cluster-active-size?*, cluster-remove-delay?*, cluster-sync-interval?*, force?*, max-result-buffer?*, "
      "max-retry-attempts?*, peer-election-timeout?*, peer-heartbeat-interval?*, retry-interval?*, snapshot?*, v?*, vv?*",

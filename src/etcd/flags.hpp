@@ -1,4 +1,5 @@
-// Every flag of etcd 3.4 to 3.7, and what becomes of it here. The parsers and `etcd --help` read this one table. Pure.
+// The table of every flag of etcd 3.4 to 3.7, and of how Whitewater treats it. Both the parsers and `etcd --help` use
+// this table.
 #pragma once
 
 #include <cstdint>
@@ -8,28 +9,34 @@
 namespace whitewater::etcd {
 
 enum class Effect : std::uint8_t {
-  passed_on,    // to the option of `whitewater serve` with the same name
-  interpreted,  // by the code of its subject
-  harmless,     // is so here in any case, or tunes a part of etcd that has no counterpart
-  warned,       // has no effect, which its user may want to know
-  refused,      // to start without it would be wrong
+  passed_on,    // The flag is passed on to the option of `whitewater serve` with the same name.
+  interpreted,  // The flag is translated by dedicated code, such as that for listeners or logging.
+  harmless,     // The flag is ignored. It asks for what Whitewater always does, or tunes a part that only etcd has.
+  warned,       // The flag has no effect, and a warning tells the user so.
+  refused,      // The flag prevents the start, because it would be wrong to run without its effect.
 };
 
 struct Flag {
   std::string_view name;
   Effect effect;
-  std::string_view text;          // what it does here, or why it does not
-  bool is_switch = false;         // may stand without a value, and never takes the next argument for one
-  bool takes_any_value = false;   // although it is a switch
-  bool is_guard = false;          // keeps somebody out
-  std::string_view neutral = {};  // a value that asks for nothing, beside the empty one and false
+  // The help text, which explains what the flag does in Whitewater or why it does nothing.
+  std::string_view text;
+  // Whether the flag is boolean. It may then appear without a value, and never consumes the next argument.
+  bool is_switch = false;
+  // Whether the flag accepts any value after "=", although it is a boolean switch.
+  bool takes_any_value = false;
+  // Whether the flag is a security setting that restricts access.
+  bool is_guard = false;
+  // A value that is equivalent to not setting the flag, in addition to the empty value and "false".
+  std::string_view neutral = {};
 };
 
-// Also by its name with "experimental-" in front. Null if there is none.
+// Returns the flag with this name, or null if etcd has no such flag. The name may have the prefix "experimental-".
 [[nodiscard]] const Flag* find_flag(std::string_view name);
-// "; did you mean data-dir?", or nothing.
+// Returns a hint for a misspelt flag, such as "; did you mean data-dir?". Returns an empty string if no flag has a
+// similar name.
 [[nodiscard]] std::string suggest_flag(std::string_view name);
-// The whole of `etcd --help`.
+// Returns the complete output of `etcd --help`.
 [[nodiscard]] std::string help_text();
 
 inline constexpr std::string_view experimental_prefix = "experimental-";

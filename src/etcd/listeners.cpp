@@ -21,8 +21,9 @@ Urls urls_of(const Settings& settings, std::initializer_list<const char*> flags)
   return options::split_list(lists);
 }
 
-// Go listens on both families at 0.0.0.0, as "[::]" does here, also on a machine without IPv6. A port that is named with
-// an IPv6 address too stays as it is, because the two would overlap.
+// Replaces the host 0.0.0.0 in `url` with "[::]". For 0.0.0.0, Go listens on both IPv4 and IPv6. Whitewater does the
+// same for "[::]", even on a machine without IPv6. The URL is left unchanged if another URL uses the same port with an
+// IPv6 address, because the two would overlap.
 void widen_wildcard(const Settings& settings, std::string& url) {
   constexpr std::string_view wildcard = "0.0.0.0";
   const std::size_t host = url.find("://") + 3;
@@ -46,7 +47,7 @@ Urls listen_urls(const Settings& settings, Translation& out, const std::string& 
           " is no URL with http://, https://, unix:// or unixs://"));
       continue;
     }
-    // unix:/run/etcd.sock is unix:///run/etcd.sock.
+    // Normalize a URL such as unix:/run/etcd.sock to unix:///run/etcd.sock.
     if (!url.starts_with(scheme + "://")) url.insert(scheme.size() + 1, "//");
     widen_wildcard(settings, url);
     if (std::ranges::count(urls, url) == 0) urls.push_back(url);
@@ -55,7 +56,8 @@ Urls listen_urls(const Settings& settings, Translation& out, const std::string& 
   return urls;
 }
 
-// An address that is named with http:// and with https:// serves both, as ours does without a scheme.
+// Merges an address that is listed with both http:// and https:// into one entry without a scheme. Whitewater serves
+// both plain text and TLS at such an address, as etcd does.
 Urls merge_schemes(const Urls& urls) {
   Urls merged;
   for (const std::string& url : urls) {
@@ -84,7 +86,7 @@ void add_self_signed(const Settings& settings, Translation& out) {
   const std::string years = settings.value_of("self-signed-cert-validity", "10");
   const auto number = options::parse_count(years);
   if (!number) return out.refuse("--self-signed-cert-validity: \"" + years + "\" is no number of years");
-  // To etcd's file, 0 is one year.
+  // In etcd's configuration file, a validity of 0 means one year.
   out.self_signed_years = static_cast<int>(std::clamp<std::uint64_t>(*number, 1, self_signed_years_max));
   out.self_signed_file = settings.data_dir() + "/fixtures/client.pem";
   out.add("cert-file", out.self_signed_file);
@@ -107,8 +109,9 @@ void add_client_listeners(const Settings& settings, Translation& out) {
   warn_of_plain_urls(settings, out, "client-cert-auth", urls);
 }
 
-// etcd's --peer-auto-tls encrypts, and takes any peer. The nearest here is a secret that every member can work out: that
-// of the default token, which a joiner without a token has too. A token that is long enough to be a secret stands alone.
+// Emulates etcd's --peer-auto-tls, which encrypts the traffic but accepts any peer. The closest equivalent is a peer
+// secret that every member can compute. It is derived from etcd's default cluster token, so that a joining member
+// without a token has it too. If --initial-cluster-token is long enough to be a real secret, only that token is used.
 void add_automatic_secret(const Settings& settings, Translation& out) {
   if (!settings.is_on("peer-auto-tls")) {
     return out.refuse("an https:// URL of a peer needs --peer-cert-file and --peer-key-file");
@@ -129,7 +132,7 @@ void add_peer_listeners(const Settings& settings, Translation& out) {
   const Urls urls = listen_urls(settings, out, "listen-peer-urls", "http://localhost:2380");
   if (urls.empty()) return;
   out.add("listen", urls.front());
-  // No address follows from port 0 or a socket file, so etcd's default counts.
+  // No address to advertise can be derived from port 0 or a Unix socket, so use etcd's default.
   const bool has_port = urls.front().starts_with("http") && !urls.front().ends_with(":0");
   if (!has_port && settings.value_of("initial-advertise-peer-urls", "").empty()) out.add("advertise", "localhost:2380");
   add_urls(out, "listen-peer", {urls.begin() + 1, urls.end()});
@@ -163,7 +166,8 @@ void drop_flags(Settings& settings, std::initializer_list<const char*> flags, co
 }  // namespace
 
 void drop_unused_tls(Settings& settings, const std::map<std::string, std::string>& environment, Translation& out) {
-  // Such a variable may add the address or the file with which the flags do guard something.
+  // Keep all TLS flags if a WHITEWATER_ variable may add a listener or a file, because the flags could then have an
+  // effect.
   for (const auto& [name, value] : environment) {
     const bool may_add = name.starts_with("WHITEWATER_LISTEN_") || name.ends_with("_FILE") ||
                          name.ends_with("_CONFIG") || name.ends_with("_PLAIN_TEXT");
@@ -176,7 +180,8 @@ void drop_unused_tls(Settings& settings, const std::map<std::string, std::string
                 "client-cert-allowed-hostname"},
                "clients", out);
   }
-  // With both files this member can dial others by TLS, whatever its own URLs say.
+  // With both a peer certificate and a CA file, this member can connect to others over TLS, even if its own URLs do not
+  // use TLS.
   const bool is_whole =
       !settings.value_of("peer-cert-file", "").empty() && !settings.value_of("peer-trusted-ca-file", "").empty();
   const bool has_tls_peer =

@@ -13,7 +13,7 @@ void add_rotation(const Settings& settings, Translation& out) {
   constexpr std::int64_t megabytes_max = 1L << 20;
   const auto [config, problem] = base::parse_json(settings.value_of("log-rotation-config-json", "{}"), 1);
   if (!config.is_object()) return out.refuse("--log-rotation-config-json: no JSON object. " + problem);
-  // To etcd, 0 is the default of the size, and no limit of the files.
+  // These are the values if a key is missing or 0. In etcd, 0 means the default size and an unlimited number of files.
   std::int64_t megabytes = 100;
   std::int64_t files = files_max;
   for (const auto& entry : config.get_object()) {
@@ -48,10 +48,10 @@ void add_logging(const Settings& settings, Translation& out) {
   const std::string format = settings.value_of("log-format", "");
   if (!format.empty()) out.add("log-format", format == "console" ? "text" : format);
   std::vector<std::string> outputs = options::split_list(settings.value_of("log-outputs", ""));
-  // Under systemd, stderr goes to the journal.
+  // Map etcd's outputs "default" and "systemd/journal" to stderr, which systemd sends to the journal.
   std::ranges::replace_if(
       outputs, [](const auto& one) { return one == "default" || one == "systemd/journal"; }, "stderr");
-  // etcd's logger also takes a file's URL.
+  // Strip the scheme from file:// URLs, which etcd's logger accepts as well as paths.
   constexpr std::string_view file_scheme = "file://";
   for (std::string& output : outputs) output.erase(0, output.starts_with(file_scheme) ? file_scheme.size() : 0);
   if (!outputs.empty()) out.add("log-outputs", options::join_list(outputs));

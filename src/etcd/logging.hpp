@@ -1,4 +1,4 @@
-// etcd's flags about its log as options: level, format, outputs and their rotation. Pure.
+// Translates etcd's logging flags (level, format, outputs and rotation) into Whitewater's options. It does no I/O.
 #pragma once
 
 #include "etcd/settings.hpp"

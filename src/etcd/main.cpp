@@ -1,5 +1,5 @@
-// A program that is started like etcd, and becomes `whitewater serve`. Looks for `whitewater` beside itself and in the
-// folder bin beside its own.
+// The program `etcd`, which accepts etcd's command line and then executes `whitewater serve`. It looks for `whitewater`
+// in its own folder, and then in ../bin.
 #include <unistd.h>
 
 #include <climits>
@@ -50,7 +50,8 @@ std::string server_program() {
   return ::access(beside.c_str(), X_OK) == 0 ? beside : folder + "/../bin/whitewater";
 }
 
-// Exit code 3 at once, before make_files() has written into a directory that is refused.
+// Inspects the data directory. If the directory is refused, it exits immediately with code 3, before make_files() can
+// write anything there.
 whitewater::etcd::FoundData read_data(const std::string& data_dir, const std::string& wal_dir) {
   using namespace whitewater;
   try {
@@ -65,7 +66,8 @@ whitewater::etcd::FoundData read_data(const std::string& data_dir, const std::st
 
 int main(int argc, char** argv) {
   using namespace whitewater;
-  std::signal(SIGHUP, SIG_IGN);  // it asks for a reload, and the member has yet to read its files
+  // Ignore SIGHUP. It requests a reload, which is unnecessary because the member has not read its files yet.
+  std::signal(SIGHUP, SIG_IGN);
   const auto read_file = [](const std::string& path) {
     auto [text, problem] = base::read_small_file(path, config_file_bytes_max);
     return etcd::ConfigFile{std::move(text), std::move(problem)};
@@ -76,7 +78,7 @@ int main(int argc, char** argv) {
     return 0;
   }
   if (translation.is_version) {
-    // Test suites read the first line.
+    // Keep etcd's format in the first line, because test suites parse it.
     std::printf("etcd Version: %s\nThis is Whitewater, which speaks etcd's API\n", api::emulated_etcd_version.data());
     return 0;
   }

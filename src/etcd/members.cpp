@@ -13,7 +13,8 @@ struct ListedMember {
   std::string address;
 };
 
-// A member with several peer URLs stands in the list once for each. It is dialled at the first.
+// Parses --initial-cluster. A member with several peer URLs is listed once for each URL, and only its first URL is
+// used.
 std::vector<ListedMember> listed_members(const std::string& cluster, Translation& out) {
   std::vector<ListedMember> members;
   for (const std::string& item : options::split_list(cluster)) {
@@ -23,14 +24,15 @@ std::vector<ListedMember> listed_members(const std::string& cluster, Translation
       out.refuse("--initial-cluster: " + item + " is not NAME=http://HOST:PORT");
       continue;
     }
-    // `etcdctl member add` prints no name for another member that has not started.
+    // Make up a name if it is empty. `etcdctl member add` prints no name for another member that has not started yet.
     const std::string name = equals == 0 ? "unstarted" + std::to_string(members.size()) : item.substr(0, equals);
     if (std::ranges::count(members, name, &ListedMember::name) == 0) members.push_back({name, *address});
   }
   return members;
 }
 
-// Without the flag no address is stated, so that a member that restarts keeps the one that it had.
+// Translates --initial-advertise-peer-urls and returns this member's peer address. Without that flag no option is
+// added, so that a restarting member keeps its previous address.
 std::string add_own_address(const Settings& settings, Translation& out) {
   const std::string urls = settings.value_of("initial-advertise-peer-urls", "");
   if (urls.empty()) return "localhost:2380";
@@ -44,7 +46,8 @@ std::string add_own_address(const Settings& settings, Translation& out) {
   return *address;
 }
 
-// The records are the list of founders. etcd asks for both schemes; here all members have the scheme of this one.
+// Translates --discovery-srv, whose SRV records list the initial members. etcd queries the records for both http and
+// https. Whitewater queries only those for this member's scheme, which all members must share.
 void add_srv_records(const Settings& settings, bool may_found, Translation& out) {
   const std::string domain(base::without_root(settings.value_of("discovery-srv", "")));
   const std::string urls = settings.value_of("initial-advertise-peer-urls", "");
@@ -77,10 +80,10 @@ void follow_data(const FoundData& data, Settings& settings, Translation& out) {
     return out.add("import-etcd", "true");
   }
   if (settings.value_of("initial-cluster-state", "new") != "existing") return;
-  // Restored data joins no cluster, so `existing` would wait for ever.
+  // Restored data can only bootstrap a cluster and never joins one, so the state `existing` would wait forever.
   if (data.is_restored) settings.values["initial-cluster-state"] = "new";
-  // etcd's way to replace a member: `member remove`, `member add`, and `rm -r member`. The old data is set aside only
-  // once the cluster has said that its member was removed.
+  // Support etcd's procedure for replacing a member: `member remove`, `member add` and `rm -r member`. The old data is
+  // moved aside only after the cluster has confirmed that its member was removed.
   if (data.was_wiped_like_etcd) out.add("rejoin-removed", "true");
 }
 
@@ -101,7 +104,8 @@ void add_members(const Settings& settings, Translation& out) {
   std::vector<ListedMember> members = listed_members(settings.value_of("initial-cluster", ""), out);
   bool may_found = state == "new";
   if (std::ranges::count(members, settings.name(), &ListedMember::name) == 0) {
-    // etcd does not read the list at a restart, so it may be older than this member.
+    // Do not refuse a list that lacks this member. etcd ignores --initial-cluster at a restart, so the list may predate
+    // this member.
     if (!members.empty()) {
       may_found = false;
       out.warnings.push_back("--initial-cluster does not name " + settings.name() +

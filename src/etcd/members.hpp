@@ -1,4 +1,5 @@
-// etcd's flags about the cluster as options: how this member is reached, and how it founds or joins. Pure.
+// Translates etcd's clustering flags into the options that state this member's address, and whether it bootstraps or
+// joins a cluster. It does no I/O.
 #pragma once
 
 #include <optional>
@@ -10,16 +11,19 @@
 
 namespace whitewater::etcd {
 
-// What the data directory says about this member.
+// What the contents of the data directory reveal about this member.
 struct FoundData {
-  // Of etcd's data that is still to found its cluster, NAME=URL each. None or one: its member is alone.
+  // The initial members, each as NAME=URL. It is set only if the directory holds etcd's data, from which a cluster is
+  // still to be bootstrapped. A list of zero or one entries means a single-member cluster.
   std::optional<std::vector<std::string>> founders;
   bool has_been_member = false;
-  bool is_restored = false;  // and has not founded its cluster yet
+  // Whether the directory holds restored data from which no cluster has been bootstrapped yet.
+  bool is_restored = false;
   bool was_wiped_like_etcd = false;
 };
 
-// As in etcd, the data outweighs the --initial-* flags. Comes before add_members().
+// Adjusts the settings to the contents of the data directory. As in etcd, existing data takes precedence over the
+// --initial-* flags. Call it before add_members().
 void follow_data(const FoundData& data, Settings& settings, Translation& out);
 void add_members(const Settings& settings, Translation& out);
 

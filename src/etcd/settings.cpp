@@ -11,7 +11,7 @@ std::string Settings::value_of(const std::string& flag, const std::string& other
 
 std::string Settings::set(const Flag& flag, std::string_view text) {
   if (flag.is_switch && !flag.takes_any_value) {
-    // Go also knows t and f, and its YAML y and n.
+    // Accept single letters too. Go's flags accept t and f as booleans, and its YAML parser accepts y and n.
     const std::string word = options::folded(text);
     const bool is_letter = word == "t" || word == "f" || word == "y" || word == "n";
     const auto is_on = is_letter ? std::optional(word == "t" || word == "y") : options::parse_bool(word);

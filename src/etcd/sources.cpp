@@ -8,7 +8,8 @@ namespace whitewater::etcd {
 namespace {
 
 void read_variable(const std::string& variable, const std::string& value, Settings& settings, Translation& out) {
-  // Images name their release in ETCD_VERSION, and manifests set variables that they leave empty.
+  // Skip ETCD_VERSION, in which container images state their release. Also skip empty variables, which manifests often
+  // define.
   if (!variable.starts_with("ETCD_") || value.empty() || variable == "ETCD_VERSION") return;
   std::string name = options::folded(std::string_view(variable).substr(std::string_view("ETCD_").size()));
   std::ranges::replace(name, '_', '-');
@@ -19,13 +20,14 @@ void read_variable(const std::string& variable, const std::string& value, Settin
   }
 }
 
-// As in Go, a flag may have one dash. A negative number is none.
+// Returns whether the argument is a flag and not a value. As in Go, a flag may have a single dash. A negative number is
+// not a flag.
 bool is_flag(std::string_view argument) {
   if (argument.starts_with("--")) return true;
   return argument.starts_with('-') && find_flag(argument.substr(1, argument.find('=') - 1)) != nullptr;
 }
 
-// Returns whether it has taken `next` for its value.
+// Parses one flag into `settings`. Returns whether it consumed the argument `next` as the flag's value.
 bool read_flag(std::string_view text, const std::string* next, Settings& settings, Translation& out) {
   text.remove_prefix(text.starts_with("--") ? 2 : 1);
   const auto equals = text.find('=');
@@ -56,7 +58,7 @@ Settings read_flags_and_variables(const std::vector<std::string>& arguments,
   for (const auto& [variable, value] : environment) read_variable(variable, value, settings, out);
   for (std::size_t i = 0; i < arguments.size() && out.refusal.empty(); ++i) {
     const std::string* next = i + 1 < arguments.size() ? &arguments[i + 1] : nullptr;
-    if (arguments[i] == "--" && next == nullptr) break;  // ends Go's flags
+    if (arguments[i] == "--" && next == nullptr) break;  // In Go, "--" marks the end of the flags.
     if (!arguments[i].starts_with('-')) {
       out.refuse("'" + arguments[i] + "' is not a valid flag");
     } else if (read_flag(arguments[i], next, settings, out)) {

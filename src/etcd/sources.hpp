@@ -1,5 +1,5 @@
-// Where etcd's settings come from: its flags, which are written as Go's package `flag` reads them, and its variables.
-// Pure.
+// Reads etcd's settings from the command line, with the syntax of Go's package `flag`, and from the ETCD_* environment
+// variables. It does no I/O.
 #pragma once
 
 #include <map>
@@ -11,7 +11,8 @@
 
 namespace whitewater::etcd {
 
-// `arguments`: without the program's name. A flag outweighs its variable, ETCD_NAME for --name.
+// Returns the settings from the flags and the environment. `arguments` excludes the program's name. A flag overrides
+// its variable, so --name overrides ETCD_NAME.
 [[nodiscard]] Settings read_flags_and_variables(const std::vector<std::string>& arguments,
                                                 const std::map<std::string, std::string>& environment,
                                                 Translation& out);

@@ -14,11 +14,12 @@
 namespace whitewater::etcd {
 namespace {
 
-// etcd leaves at once, even when the others cannot go on without it. Its users stop whole clusters, one member after the
-// other.
+// The shutdown timeout is short because etcd exits immediately, even if the other members then lose their quorum.
+// etcd's users rely on that when they stop a whole cluster, one member after another.
 constexpr int shutdown_timeout_ms = 2000;
 
-// etcd drops all other settings for a file. To merge them could open a port or a data directory that etcd would not.
+// Returns only the settings from --config-file, because etcd ignores all flags and variables if that file is given.
+// Merging them could open a port or a data directory that etcd would not open.
 Settings replace_by_file(const Settings& given, const FileReader& read_file, Translation& out) {
   const std::string path = given.value_of("config-file", "");
   const ConfigFile file = read_file(path);
@@ -52,7 +53,8 @@ void add_by_table(const Settings& settings, Translation& out) {
   }
 }
 
-// etcd asks a discovery service only while it has no data. Without the members' list this one must never found a cluster.
+// Drops the discovery flags where they are not needed, since etcd uses a discovery service only while it has no data. A
+// member that is left without a list of members is set to join only, because it must never bootstrap a cluster.
 void pass_over_discovery(const FoundData& data, Settings& settings, Translation& out) {
   const bool is_import = std::ranges::count(out.arguments, "--import-etcd=true") > 0;
   for (const std::string name : {"discovery", "discovery-endpoints", "discovery-srv", "discovery-token"}) {

@@ -1,5 +1,6 @@
-// etcd's flags, environment and configuration file as the options of `whitewater serve`, for tools that start a program
-// called `etcd`: kubeadm, systemd units, test suites. Pure.
+// Translates etcd's flags, environment and configuration file into the options of `whitewater serve`. This serves tools
+// that start a program named `etcd`, such as kubeadm, systemd units and test suites. It does I/O only through the
+// callbacks.
 #pragma once
 
 #include <functional>
@@ -14,12 +15,13 @@ namespace whitewater::etcd {
 
 struct ConfigFile {
   std::string text;
-  std::string problem;  // not empty: why it cannot be read
+  std::string problem;  // Why the file could not be read, or empty if it was read.
 };
 using FileReader = std::function<ConfigFile(const std::string& path)>;
 using DataReader = std::function<FoundData(const std::string& data_dir, const std::string& wal_dir)>;
 
-// `arguments`: without the program's name. `read_file` is called for --config-file alone.
+// Translates etcd's settings into arguments for `whitewater`. `arguments` excludes the program's name. `read_file` is
+// called only for --config-file.
 [[nodiscard]] Translation translate(const std::vector<std::string>& arguments,
                                     const std::map<std::string, std::string>& environment,
                                     const FileReader& read_file = {}, const DataReader& read_data = {});

@@ -1,4 +1,5 @@
-// What etcd's settings become: the arguments of `whitewater serve`, or a refusal. Plain data.
+// The result of translating etcd's settings, which is either the arguments for `whitewater serve` or a reason to refuse
+// the start. It is plain data.
 #pragma once
 
 #include <string>
@@ -9,24 +10,32 @@
 namespace whitewater::etcd {
 
 struct Translation {
-  std::vector<std::string> arguments;  // of `whitewater`, its name left out
-  std::vector<std::string> warnings;   // what is not honoured as it was given
-  std::string refusal;                 // why it does not start; empty: it does
-  std::string refusal_without_data;    // the same, unless the data directory is a member's
-  bool is_version = false;             // only the version is asked for
+  // The arguments for `whitewater`, without the program's name.
+  std::vector<std::string> arguments;
+  // Warnings about settings that are ignored or adjusted.
+  std::vector<std::string> warnings;
+  // The reason why the member must not start, or empty if it may start.
+  std::string refusal;
+  // A reason to refuse the start that applies only if the data directory does not already belong to a member.
+  std::string refusal_without_data;
+  // Whether the user only asked for the version.
+  bool is_version = false;
   bool is_help = false;
   std::string data_dir;
-  // Files that the arguments name, and that have to be made if they are missing; empty: none.
-  std::string self_signed_file;  // a certificate and its key
+  // `self_signed_file` and `secret_file` are files that the arguments refer to, and that must be created if they are
+  // missing. An empty path means that the file is not needed.
+  std::string self_signed_file;  // The PEM file with the self-signed certificate and its key.
   int self_signed_years = 0;
   std::string secret_file;
-  std::vector<std::string> secret_seeds;  // what the secrets follow from
-  bool replaces_secret = false;           // also if its file exists
+  // The strings that are hashed to produce the peer secrets in `secret_file`.
+  std::vector<std::string> secret_seeds;
+  // Whether `secret_file` is rewritten even if it already exists.
+  bool replaces_secret = false;
 
   void add(std::string_view option, const std::string& value) {
     arguments.push_back("--" + std::string(option) + "=" + value);
   }
-  // The first cause is kept: later ones often follow from it.
+  // Records a reason to refuse the start. Only the first reason is kept, because later ones are often its consequences.
   void refuse(std::string why) {
     if (refusal.empty()) refusal = std::move(why);
   }

@@ -12,7 +12,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The range is the option's. A test loads both ends of each.
+// A numeric etcd flag, the Whitewater option that it maps to, and that option's valid range. A test checks that each
+// option accepts both ends of its range.
 struct NumberFlag {
   std::string_view flag;
   std::string_view option;
@@ -28,7 +29,7 @@ constexpr NumberFlag number_flags[] = {{"heartbeat-interval", "heartbeat-interva
                                        {"quota-backend-bytes", "quota-backend-bytes", 1, 1UL << 50, true},
                                        {"auth-token-ttl", "auth-token-ttl", 1, 31'536'000, true}};
 
-// Go and YAML also write +5, 1_000 and 0x10.
+// Parses an unsigned number, including the forms +5, 1_000 and 0x10 that Go and YAML allow.
 std::optional<std::uint64_t> parse_go_number(std::string text) {
   std::erase(text, '_');
   if (text.starts_with('+')) text.erase(0, 1);
@@ -44,12 +45,13 @@ void warn_of_value(Translation& out, std::string_view flag, const std::string& g
 
 void add_number(const Settings& settings, const NumberFlag& row, Translation& out) {
   const std::string text = settings.value_of(std::string(row.flag), "");
-  // A negative quota is none, as is the default here: the volume is the limit.
+  // In etcd, a negative quota means no quota. That is Whitewater's default, in which only the size of the volume is the
+  // limit.
   if (text.empty() || (row.flag == "quota-backend-bytes" && text.starts_with('-'))) return;
   const auto number = parse_go_number(text);
   if (!number) return out.add(row.option, text);
   if (*number == 0 && row.is_zero_default) return;
-  // Tools write out etcd's default.
+  // Ignore this value without a warning. It is etcd's default, which tools often pass explicitly.
   if (row.flag == "max-concurrent-streams" && *number == std::numeric_limits<std::uint32_t>::max()) return;
   const std::uint64_t taken = std::clamp(*number, row.minimum, row.maximum);
   if (taken != *number) {
@@ -74,13 +76,14 @@ void add_progress_interval(const Settings& settings, Translation& out) {
   const auto interval = parse_go_duration(text);
   if (!interval) return out.refuse("--" + flag + ": \"" + text + "\" is no duration, such as 5s");
   if (*interval > 24h) warn_of_value(out, flag, text, "is lowered to the most here, 24h");
-  // etcd's default, and its least.
+  // As in etcd, the default is 10 minutes and the minimum is 100 ms.
   const std::chrono::nanoseconds wanted =
       *interval <= 0ns ? 10min : std::clamp<std::chrono::nanoseconds>(*interval, 100ms, 24h);
   out.add("watch-progress-interval-ms", std::to_string(wanted / 1ms));
 }
 
-// etcd has one threshold for applying a request and one for the whole call. A value of zero or less means its default.
+// Sets the threshold for logging slow requests. etcd has one threshold for applying a request and one for the whole
+// call, and the shorter is used. A value of zero or less means the default.
 void add_slow_request_time(const Settings& settings, Translation& out) {
   std::optional<std::chrono::nanoseconds> shortest;
   for (const std::string flag : {"warning-apply-duration", "warning-unary-request-duration"}) {
@@ -93,7 +96,8 @@ void add_slow_request_time(const Settings& settings, Translation& out) {
     out.add("slow-request-ms", std::to_string(std::chrono::ceil<std::chrono::milliseconds>(*shortest).count()));
 }
 
-// Without either flag nobody is pinged: TCP finds a dead client long before etcd's default of two hours.
+// Translates etcd's two gRPC keepalive flags. If neither is set, clients are not pinged, because TCP detects a dead
+// client long before etcd's default interval of two hours.
 void add_keepalive(const Settings& settings, Translation& out) {
   if (settings.value_of("grpc-keepalive-interval", "").empty() &&
       settings.value_of("grpc-keepalive-timeout", "").empty())
@@ -108,12 +112,12 @@ void add_keepalive(const Settings& settings, Translation& out) {
   const auto interval = read("grpc-keepalive-interval", "2h");
   const auto timeout = read("grpc-keepalive-timeout", "20s");
   if (interval <= 0ms || timeout <= 0ms) return;
-  // gRPC raises a shorter interval to a second.
+  // As gRPC does, raise an interval of less than one second to one second.
   out.add("grpc-keepalive-interval-ms", std::to_string(std::max(interval, 1000ms).count()));
   out.add("grpc-keepalive-timeout-ms", std::to_string(timeout.count()));
 }
 
-// No reading here drops history that etcd would have kept.
+// Translates --auto-compaction-retention. An adjusted value never compacts history that etcd would have kept.
 void add_retention(const Settings& settings, Translation& out) {
   constexpr std::uint64_t hours_max = 100'000;
   const std::string flag = "auto-compaction-retention";
@@ -124,7 +128,8 @@ void add_retention(const Settings& settings, Translation& out) {
   const bool is_by_revision = options::folded(settings.value_of("auto-compaction-mode", "")) == "revision";
   if (time && *time == 0ns) return out.add(flag, "0");
   if (time && is_by_revision) {
-    // etcd takes its nanoseconds for the number of revisions.
+    // In revision mode, etcd treats the duration's nanoseconds as a number of revisions, so it practically never
+    // compacts.
     return warn_of_value(out, flag, text,
                          "is a time, and --auto-compaction-mode is revision, so nothing is compacted automatically. "
                          "Give a number of revisions, or the mode periodic");
@@ -140,7 +145,7 @@ void add_retention(const Settings& settings, Translation& out) {
   out.add(flag, text.substr(text.starts_with('+') ? 1 : 0));
 }
 
-// etcd passes over the parts that it does not know.
+// Translates --auth-token. Unknown parameters are dropped with a warning, because etcd ignores them.
 void add_token(const Settings& settings, Translation& out) {
   const std::vector<std::string> parts = options::split_list(settings.value_of("auth-token", ""));
   if (parts.empty()) return;
@@ -149,7 +154,8 @@ void add_token(const Settings& settings, Translation& out) {
     const std::string name = parts[i].substr(0, parts[i].find('='));
     const bool is_pair = name != parts[i];
     const std::string value = is_pair ? parts[i].substr(name.size() + 1) : "";
-    if (is_pair && name == "ttl" && (value.empty() || parse_go_duration(value) == 0ns)) continue;  // the default
+    // An empty or zero ttl means the default, so leave it out.
+    if (is_pair && name == "ttl" && (value.empty() || parse_go_duration(value) == 0ns)) continue;
     const bool is_known = name == "sign-method" || name == "priv-key" || name == "pub-key" || name == "ttl";
     if (is_pair && (parts.front() == "simple" || !is_known)) {
       warn_of_value(out, "auth-token", name, "has no effect on " + parts.front() + " tokens, as in etcd");
@@ -160,7 +166,8 @@ void add_token(const Settings& settings, Translation& out) {
   out.add("auth-token", options::join_list(taken));
 }
 
-// Go still has suites with RC4 and 3DES, and OpenSSL does not. To leave one out admits no further client.
+// Translates --cipher-suites and --tls-min-version. Suites with RC4 or 3DES are dropped, because Go still supports them
+// but OpenSSL does not. Dropping a suite is safe, because it cannot admit any additional client.
 void add_cipher_suites(const Settings& settings, Translation& out) {
   std::string version_min = settings.value_of("tls-min-version", "");
   std::vector<std::string> suites = options::split_list(settings.value_of("cipher-suites", ""));

@@ -1,5 +1,7 @@
-// The flags of which etcd takes more values than the options do: numbers, times, the retention, tokens and cipher suites.
-// Each such value gets its nearest safe reading, with a warning. What etcd refuses too is passed on to be refused. Pure.
+// Translates the flags for which etcd accepts more values than Whitewater's options do: numbers, durations, the
+// compaction retention, auth tokens and cipher suites. An unsupported value is replaced by the nearest safe one, with a
+// warning. A value that etcd rejects too is passed on unchanged, so that `whitewater serve` rejects it. This code does
+// no I/O.
 #pragma once
 
 #include <chrono>
@@ -12,7 +14,7 @@
 namespace whitewater::etcd {
 
 void add_values(const Settings& settings, Translation& out);
-// With a sign, which Go allows.
+// Parses a duration in Go's syntax, which allows a leading sign.
 [[nodiscard]] std::optional<std::chrono::nanoseconds> parse_go_duration(std::string_view text);
 
 }  // namespace whitewater::etcd
