@@ -1,11 +1,12 @@
-// ClientWatches: the watches of one client's stream, with etcd's rules: what the client asks for goes in, and the
-// responses come out in order, one at a time, as fast as the client takes them. What it has not taken yet is a revision
-// to read on from, and the responses of one piece of history.
+// ClientWatches manages the watches on one client's stream, according to etcd's rules. It takes the client's requests
+// and produces the responses in order, one at a time, as fast as the client reads them. For a slow client it holds only
+// the revision at which to continue reading, and the responses from one batch of history (a Piece).
 //
-// Watches that are in step follow the hub. One that begins in the past reads the history first, in a group with others.
-// A group that has begun never goes back, so a new watch holds up neither those in step nor those that catch up.
+// Watches that are up to date ("in step") are notified by the Hub. A watch that starts at a past revision first reads
+// the history, in a group with other such watches. A group that has started reading never moves back, so a new watch
+// delays neither the up-to-date watches nor those that are catching up.
 //
-// Pure; owned by the stream's call, on the replica's thread.
+// The class does no I/O. The stream's gRPC call owns it, and it runs on the replica's thread.
 #pragma once
 
 #include <cstdint>
@@ -24,66 +25,82 @@
 namespace whitewater::watch {
 
 struct ClientOptions {
-  // A response of a watch that asks for fragments is cut soon after this; etcd's largest request and 512 KiB.
+  // For a watch that allows fragments, a response is split at about this size. The default is etcd's maximum request
+  // size plus 512 KiB.
   std::size_t fragment_bytes = 1'572'864 + 512 * 1024;
-  // One of any other watch is cut, too, when it has previous values and grows beyond this.
+  // For a watch with prev_kv that has not asked for fragments, a response is still split if it exceeds this size.
   std::size_t whole_bytes = 64UL << 20;
-  std::size_t changes_per_turn = 2000;  // that are looked at without a break
-  std::size_t piece_events = 10'000;  // that one piece of work makes of changes: many watches may want the same change
-  std::size_t part_bytes = 256UL << 10;  // of previous values and long revisions, handed to the codec at once
-  // Told what the watches take in memory together. False: there is no room for more, and the new watch is refused.
+  // The number of changes that are matched against the watches before control returns to the event loop.
+  std::size_t changes_per_turn = 2000;
+  // The number of events that one batch of changes may produce. It needs its own limit because many watches may match
+  // the same change.
+  std::size_t piece_events = 10'000;
+  // The size of the parts in which a long message, with previous values or from a very large revision, is passed to the
+  // codec.
+  std::size_t part_bytes = 256UL << 10;
+  // Called with the total memory that this stream's watches need. If it returns false, that much memory is not
+  // available, and the new watch is refused.
   std::function<bool(std::size_t bytes)> hold = [](std::size_t) { return true; };
 };
 
-// What the memory for events allows now. Short responses of recent changes need no room.
+// States which work the memory budget for watch events currently allows. Short responses with recent changes are always
+// allowed.
 struct Room {
-  bool for_piece = true;  // of history
-  bool for_part = true;   // of a long message
+  bool for_piece = true;  // Whether another batch of history may be read.
+  bool for_part = true;   // Whether another part of a long message may be produced.
 };
 
 struct Outgoing {
   kv::Revision header_revision = 0;
   api::WatchResponse response;
-  bool has_taken_room = false;  // Room::for_part
-  bool is_followed = false;     // the next take() returns a response too, whatever the room
+  // Whether this response is a part of a long message, and therefore used the allowance Room::for_part.
+  bool has_taken_room = false;
+  // Whether the next take() is certain to return a response too, regardless of the memory budget.
+  bool is_followed = false;
 };
 
 class ClientWatches final : public Follower {
  public:
-  // `on_news` is called when take() may have something again; it does not call back. The hub outlives this.
+  // `on_news` is called when take() may have a new response. It must not call back into this object. `hub` must outlive
+  // this object.
   ClientWatches(Hub& hub, ClientOptions options, std::function<void()> on_news);
   ~ClientWatches() override;
   ClientWatches(const ClientWatches&) = delete;
   ClientWatches& operator=(const ClientWatches&) = delete;
 
   void on_request(const kv::Store& store, const api::WatchRequest& request);
-  // Answers a request for a watch that is not created.
+  // Queues the response that rejects a request to create a watch.
   void refuse(kv::Revision revision, std::string reason);
   [[nodiscard]] bool all_of(const std::function<bool(const api::WatchCreateRequest&)>& predicate) const;
-  // The client is told of the progress of every watch that asked for it and has had no event since the last call.
+  // Queues a progress notification for each watch that has asked for them and has had no event since the previous call.
   void on_progress_time();
-  // A client resumes each watch behind the last revision that it was told. If that is compacted for one of them, the client is told
-  // the progress of all.
+  // Prepares the client to resume its watches after the stream closes. A client resumes each watch after the last
+  // revision that it has received. If that revision is compacted for any watch, this function sends a progress
+  // notification for all watches.
   void prepare_to_resume(const kv::Store& store);
 
-  // Does a bounded amount of work. Returns a response when there is one.
+  // Does a bounded amount of work, and returns the next response if one is ready.
   [[nodiscard]] std::optional<Outgoing> take(const kv::Store& store, Room room = {});
-  // The response of the last take() is in memory no more.
+  // Call this when the response from the last take() has been written and its memory released.
   void on_written() { count_lists(0); }
-  // Directly after take(): see Delivery::take_cold_records.
+  // Returns the previous values that should be loaded from disk before the next take(). Call it directly after take().
+  // See Delivery::take_cold_records.
   [[nodiscard]] ColdRecords take_cold_records() { return delivery_ ? delivery_->take_cold_records() : ColdRecords(); }
-  // The last take() could do nothing for want of room.
+  // Returns whether the last take() could make no progress because the memory budget did not allow it.
   [[nodiscard]] bool lacks_room() const { return lacks_room_; }
-  // A compaction has removed the rest of a message that has begun. The stream has to be cut off; the client resumes.
+  // Returns whether a compaction has removed the rest of a partly sent message. The stream must then be aborted, and
+  // the client resumes its watches on a new one.
   [[nodiscard]] bool is_broken() const { return is_broken_; }
-  // Before the end of a stream with many watches: removes some without a response. False when none is left.
+  // Removes a batch of watches without sending responses, so that a stream with many watches can be closed in steps.
+  // Returns false when no watch is left.
   bool remove_some();
-  // take() has more to do, although it may have returned nothing.
+  // Returns whether take() has more work to do, even if its last call returned no response.
   [[nodiscard]] bool has_work() const;
-  // Cutting the stream off would free memory.
+  // Returns whether this stream holds events, so that aborting it would free memory.
   [[nodiscard]] bool holds_events() const { return lists_bytes_ > 0; }
   [[nodiscard]] std::size_t count() const { return watches_.size(); }
-  // Responses that wait to be taken. A client that asks for more than it takes is to be read more slowly.
+  // Returns the number of queued responses. The caller uses it to slow down a client that sends requests faster than it
+  // reads the responses.
   [[nodiscard]] std::size_t waiting_count() const { return waiting_.size(); }
 
   void on_change(kv::Revision revision) override;
@@ -92,15 +109,22 @@ class ClientWatches final : public Follower {
   struct Group;
   struct Watch {
     std::int64_t id = 0;
-    std::uint64_t serial = 0;         // an id may be used again
-    api::WatchCreateRequest request;  // key and range_end as they count
-    kv::Revision next = 0;            // wants the changes from here on
-    kv::Revision resumes_at = 0;      // its client would, or later
+    // A number that is unique within the stream, unlike `id`, which the client may reuse.
+    std::uint64_t serial = 0;
+    // The client's request. An empty key has been replaced by a single zero byte.
+    api::WatchCreateRequest request;
+    // The first revision whose changes this watch wants.
+    kv::Revision next = 0;
+    // The earliest revision at which the client would resume this watch.
+    kv::Revision resumes_at = 0;
     Group* group = nullptr;
-    bool has_had_events = false;  // since the last on_progress_time()
-    Events changes;               // of the piece that is looked at
+    // Whether the watch has had an event since the last on_progress_time().
+    bool has_had_events = false;
+    // The matching changes from the batch that is currently being scanned.
+    Events changes;
 
-    // The keys are here, in the group, in the hub and in a response that waits.
+    // Returns the estimated memory of the watch. Its keys count four times, because copies exist in the watch, its
+    // group, the hub and a queued response.
     [[nodiscard]] std::size_t size_bytes() const {
       return 4 * (sizeof(Watch) + request.key.size() + request.range_end.size());
     }
@@ -109,30 +133,35 @@ class ClientWatches final : public Follower {
       return change.kv.mod_revision >= next && !(change.is_delete ? request.no_delete : request.no_put);
     }
   };
-  // A piece that is being looked at. One revision may have more changes than should be looked at without a break.
+  // The progress of matching one batch of changes against a group's watches. Matching can take several calls, because
+  // one revision may have too many changes to process at once.
   struct Look {
     explicit Look(Piece wanted) : piece(std::move(wanted)), upto(piece.upto) {}
     Piece piece;
-    std::size_t next = 0;           // of the piece's changes
-    std::size_t events = 0;         // that came of them
-    kv::Revision upto;              // where it ends
-    std::vector<Watch*> concerned;  // they have some
+    std::size_t next = 0;           // The index of the next change in `piece` to match.
+    std::size_t events = 0;         // The number of events that the matched changes have produced.
+    kv::Revision upto;              // The last revision that this scan covers.
+    std::vector<Watch*> concerned;  // The watches that have matched at least one change.
   };
-  // Watches that read the changes together.
+  // A set of watches that read the history together, from a shared position.
   struct Group {
     explicit Group(std::uint64_t seed) : watches(seed) {}
     WatchedRanges<Watch> watches;
-    std::optional<kv::Revision> position;  // the next revision to read; none: there is nothing to read
+    // The next revision to read, or nullopt if there is nothing to read.
+    std::optional<kv::Revision> position;
     std::optional<Look> look;
     bool has_begun = false;
   };
-  // A response that is made when the client takes it, because a previous value is read from the store.
+  // A queued response. If it needs previous values from the store, it is completed only when the client is ready to
+  // read it.
   struct Waiting {
     Outgoing outgoing;
     bool wants_previous = false;
     bool wants_fragments = false;
-    std::unique_ptr<Selection> selection = nullptr;  // takes the place of the events
-    std::uint64_t serial = 0;                        // of its watch
+    // For a very large revision, this selects the events to send, and the response itself holds none.
+    std::unique_ptr<Selection> selection = nullptr;
+    // The serial number of the watch that this response belongs to.
+    std::uint64_t serial = 0;
 
     [[nodiscard]] bool is_ready() const { return !wants_previous && !wants_fragments && !selection; }
   };
@@ -145,7 +174,8 @@ class ClientWatches final : public Follower {
   [[nodiscard]] Group& group_in_past(kv::Revision next);
   void remove(Watch& watch);
 
-  // Both are false for want of room.
+  // These two functions advance a group of watches through the history. They return false if nothing could be read, for
+  // example because the memory budget does not allow it.
   bool read_in_past(const kv::Store& store, bool has_room);
   bool read_on(const kv::Store& store, Group& group, bool has_room);
   void end_look(Group& group, kv::Revision upto);
@@ -155,14 +185,15 @@ class ClientWatches final : public Follower {
   void drop_look(Group& group);
   void cancel_compacted(const kv::Store& store, Group& group);
   void join_those_in_step(Group& group);
-  // It follows the hub, and its first revision has come.
+  // Returns whether the watch has caught up with the hub, and the hub has reached the watch's start revision.
   [[nodiscard]] bool is_in_step(const Watch& watch) const;
-  [[nodiscard]] bool are_in_step() const;  // all, and there are some
+  // Returns whether the stream has at least one watch, and all its watches are up to date.
+  [[nodiscard]] bool are_in_step() const;
   void maybe_tell_progress();
   [[nodiscard]] std::optional<Outgoing> take_waiting(const kv::Store& store, bool has_room);
   [[nodiscard]] Outgoing pop_waiting();
   [[nodiscard]] Outgoing cancel_waiting(const kv::Store& store);
-  // Null when it was cancelled.
+  // Returns the watch that a queued response belongs to, or null if that watch has been cancelled.
   [[nodiscard]] Watch* watch_of(const Waiting& waiting);
   void count_lists(std::size_t handed_out);
 
@@ -173,12 +204,15 @@ class ClientWatches final : public Follower {
   std::size_t watches_bytes_ = 0;
   std::int64_t next_id_ = 0;
   Group in_step_;
-  std::list<Group> in_past_;  // the oldest first. The first two read, and a third collects watches until one has ended
+  // The groups of watches that are catching up, oldest first. Only the first two groups read. A third group collects
+  // new watches until one of those two has finished.
+  std::list<Group> in_past_;
   std::uint64_t turns_in_past_ = 0;
   std::deque<Waiting> waiting_;
-  std::optional<Delivery> delivery_;  // of the first that waits
+  std::optional<Delivery> delivery_;  // The state of delivering the first response in `waiting_`.
   std::size_t waiting_events_ = 0;
-  std::size_t lists_bytes_ = 0;  // of the pointers to events; counted in the pool
+  // The memory of this stream's lists of event pointers. It is included in the pool's lent_bytes().
+  std::size_t lists_bytes_ = 0;
   std::uint64_t last_serial_ = 0;
   bool lacks_room_ = false;
   bool is_broken_ = false;

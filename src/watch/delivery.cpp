@@ -9,11 +9,12 @@
 namespace whitewater::watch {
 namespace {
 
-// Work is counted in events that are looked at. A step takes a millisecond or two.
+// The limit on the work of one step, which then takes one or two milliseconds. One unit of work is the cost of
+// examining one event.
 constexpr std::size_t work_per_step = 2000;
 constexpr std::size_t work_per_lookup = 8;
 constexpr std::size_t bytes_per_work = 512;
-// About what an event takes in protobuf beside its keys and values.
+// The approximate protobuf size of an event, excluding its key and value.
 constexpr std::size_t event_overhead_bytes = 32;
 constexpr std::size_t short_message_bytes = 16UL << 10;
 
@@ -37,7 +38,7 @@ Delivery::Scan Delivery::scan(const kv::Store& store, const Visit& visit) {
     if (selection_ != nullptr) {
       LongRevision& revision = *selection_->revision;
       if (!revision.has_slice(cursor_.slice)) return Scan::ended;
-      // Steps end between slices where they can, so that no slice is read for a few of its events.
+      // Prefer to pause between two slices of the revision, so that a slice is not read for only a few of its events.
       if (++work > work_per_step / 4) return Scan::paused;
       if (!revision.may_hold(cursor_.slice, range_of(*selection_))) continue;
       events = revision.read(store, cursor_.slice);
@@ -57,7 +58,9 @@ Delivery::Scan Delivery::scan(const kv::Store& store, const Visit& visit) {
   }
 }
 
-// While the page cache holds the store, a read takes less time than handing it to another thread.
+// Collects the previous values that are not cached, so that another thread can load them, and returns whether there are
+// any. It collects none while the store fits in the page cache, because a direct read is then faster than passing the
+// work to another thread.
 bool Delivery::find_cold_records(const kv::Store& store, const Events& events) {
   if (!options_.wants_previous || cursor_.slice < slices_searched_) return false;
   if (!store.persisted_records()->is_disk_bound()) return false;
@@ -73,7 +76,8 @@ bool Delivery::find_cold_records(const kv::Store& store, const Events& events) {
   return !cold_.ids.empty();
 }
 
-// The index tells that for a watch of few keys, unless it has forgotten the revision.
+// Returns whether the key index shows that the selected revision changes none of the watched keys. The index can show
+// this for a watch on few keys, unless the revision has been compacted.
 bool Delivery::is_unaffected(const kv::Store& store) const {
   if (selection_ == nullptr) return false;
   const kv::Revision revision = selection_->revision->revision();
@@ -98,7 +102,8 @@ void Delivery::add(api::WatchResponse& part, const api::SharedEvent& event, api:
 }
 
 Delivery::Step Delivery::measure(const kv::Store& store, bool has_room) {
-  api::WatchResponse whole;  // most messages are one part, and need no second pass
+  // Collect the events while measuring them. Most messages fit in one part, and then need no second pass.
+  api::WatchResponse whole;
   const Scan end = scan(store, [&](const api::SharedEvent& event, api::SharedEvent previous) {
     const std::size_t bytes = rough_bytes(event) + rough_bytes(previous);
     if (message_.unsent_events > 0 && message_.bytes + bytes >= options_.message_bytes) return false;

@@ -1,6 +1,7 @@
-// Delivery: turns the events of one watch into messages where that takes work: previous values, fragments, or a long
-// revision. gRPC and HTTP's chunks state a message's size first, so a long message is measured in one pass and handed out
-// in parts in a second one. Between two steps it holds no previous value and no slice. Pure; owned by ClientWatches.
+// Delivery turns the events of one watch into messages when that needs extra work: for previous values, for fragments,
+// or for a very large revision (LongRevision). gRPC messages and HTTP chunks begin with their size, so a long message
+// is measured in a first pass and emitted in parts in a second pass. Between steps, a Delivery holds neither previous
+// values nor a slice of the revision. It does no I/O itself, and ClientWatches owns it.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@
 
 namespace whitewater::watch {
 
-// The events of a long revision that a watch wants.
+// Selects the events that match one watch from a revision that is too large to hold in memory.
 struct Selection {
   std::shared_ptr<LongRevision> revision;
   api::WatchCreateRequest request;
@@ -21,35 +22,40 @@ struct Selection {
 
 struct DeliveryOptions {
   bool wants_previous = false;
-  std::size_t message_bytes = 0;  // the events beyond go into another fragment
+  // The size limit of one message. Further events go into the next fragment.
+  std::size_t message_bytes = 0;
   std::size_t part_bytes = 0;
 };
 
-// Previous values that the next steps will read, and that only the disk may have.
+// The records of previous values that upcoming delivery steps will read, and that may have to come from disk.
 struct ColdRecords {
   std::vector<kv::RecordId> ids;
-  kv::Revision revision = 0;  // a read at this one keeps all of them from being erased
+  // A read at this revision keeps a compaction from erasing any of the records.
+  kv::Revision revision = 0;
 };
 
 class Delivery {
  public:
-  // Of `selection`, or of `events` where that is null. All three outlive it.
+  // Delivers the events that `selection` selects, or `events` if `selection` is null. `pool`, `events` and `selection`
+  // must outlive this object.
   Delivery(EventPool& pool, const Events& events, const Selection* selection, DeliveryOptions options)
       : pool_(pool), events_(events), selection_(selection), options_(options) {}
 
   enum class Pause : std::uint8_t {
     working,
     lacks_room,
-    compacted,  // the remaining events are gone
-    broken,     // a compaction has removed something of a message that has begun
+    compacted,  // A compaction has removed the remaining events.
+    broken,     // A compaction has removed a part of a message that is already partly sent.
   };
   using Step = std::variant<Pause, api::WatchResponse>;
-  // Does a bounded amount of work. Without room it hands out short messages alone. The response lacks its watch_id.
+  // Does a bounded amount of work, and returns either a response or the reason why there is none. If `has_room` is
+  // false, it returns only short messages. The caller must set the response's watch_id.
   [[nodiscard]] Step step(const kv::Store& store, bool has_room);
   [[nodiscard]] bool is_done() const { return is_done_; }
-  // After a step: what should be loaded into the store's cache before the next one. That one works without it too.
+  // Returns the records that should be loaded into the store's cache before the next step(). Loading them is only an
+  // optimization.
   [[nodiscard]] ColdRecords take_cold_records() { return std::exchange(cold_, {}); }
-  // The last response was not of a short message.
+  // Returns whether the last response was a part of a long message, which counts against the memory budget.
   [[nodiscard]] bool has_taken_room() const { return has_taken_room_; }
 
  private:
@@ -59,17 +65,19 @@ class Delivery {
   };
   struct Message {
     Cursor first;
-    std::size_t bytes = 0;  // as limits count them
+    // The approximate size of the message, which is compared with the size limits.
+    std::size_t bytes = 0;
     std::size_t unsent_events = 0;
-    std::size_t unsent_bytes = 0;  // in protobuf
-    std::size_t json_bytes = 0;    // of all its events
+    std::size_t unsent_bytes = 0;  // The protobuf size of the events that have not been sent yet.
+    std::size_t json_bytes = 0;    // The JSON size of all events of the message.
     bool is_measured = false;
     bool is_fragment = false;
     bool has_begun = false;
   };
   enum class Scan : std::uint8_t { ended, stopped, paused, compacted };
 
-  // Calls visit(event, previous) from the cursor on, and stops before the event for which that returns false.
+  // Calls visit(event, previous) for each event from `cursor_` on. If `visit` returns false, the scan stops and the
+  // cursor stays at that event.
   template <class Visit>
   Scan scan(const kv::Store& store, const Visit& visit);
   [[nodiscard]] bool find_cold_records(const kv::Store& store, const Events& events);
@@ -86,7 +94,7 @@ class Delivery {
   Cursor cursor_;
   Message message_;
   ColdRecords cold_;
-  std::size_t slices_searched_ = 0;  // for cold records
+  std::size_t slices_searched_ = 0;  // The number of slices that find_cold_records() has already searched.
   bool is_started_ = false;
   bool is_done_ = false;
   bool has_taken_room_ = false;

@@ -22,9 +22,10 @@ EventPool::~EventPool() {
 api::SharedEvent EventPool::share(kv::Change change) {
   const std::scoped_lock lock(mutex_);
   const auto place = entries_.lower_bound(change, Order());
-  // Revision and key are not enough: nested transactions can change a key twice.
+  // Compare the whole change and not only its revision and key, because nested transactions can change a key twice in
+  // one revision.
   if (place != entries_.end() && *place == change) {
-    // Null while another thread destroys it.
+    // lock() returns null if another thread is destroying the entry. A new entry is then created below.
     if (auto held = place->weak_from_this().lock()) return held;
   }
   auto entry = std::make_shared<Entry>(std::move(change), mutex_);
@@ -48,7 +49,8 @@ api::SharedEvent EventPool::previous_of(const kv::Store& store, const api::HeldE
   if (!pair) return nullptr;
   api::SharedEvent previous = share({false, std::move(*pair)});
   entry.previous = previous;
-  // What is not lent is among the hub's recent changes.
+  // Cache the previous value only for an event among the hub's recent changes. Those are the events that are not
+  // counted in `lent_bytes_`.
   if (!entry.is_counted_in(lent_bytes_) && previous->is_counted_in(lent_bytes_)) keep_previous(previous);
   return previous;
 }

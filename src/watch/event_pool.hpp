@@ -1,7 +1,8 @@
-// EventPool: finds the events that are in memory, so that a change is held once however many watchers have read it, as an
-// event or as a previous value. An event lives as long as somebody holds it, and no longer than the pool. The pool itself
-// holds only the latest previous values of recent changes, which the next watcher will ask for too. Pure; owned by the Hub.
-// It runs on the replica's thread, but a network thread may be the last holder of an event.
+// EventPool deduplicates the watch events in memory, so that each change is held once, however many watchers use it as
+// an event or as a previous value. An event lives as long as somebody references it, and must not outlive the pool. The
+// pool itself keeps only the latest previous values of recent changes alive, because the next watcher will need them
+// too. The Hub owns the pool, which does no I/O itself. It runs on the replica's thread, but a network thread may
+// release the last reference to an event.
 #pragma once
 
 #include <boost/intrusive/set.hpp>
@@ -20,7 +21,8 @@ using Events = std::vector<api::SharedEvent>;
 
 class EventPool {
  public:
-  // `lent_bytes` outlives the pool; null: the pool keeps that count itself.
+  // `lent_bytes` is the counter for the memory that watchers hold, and must outlive the pool. If it is null, the pool
+  // uses its own counter.
   explicit EventPool(std::size_t previous_bytes_max, base::SharedCount* lent_bytes = nullptr)
       : lent_bytes_(lent_bytes != nullptr ? *lent_bytes : own_lent_bytes_), previous_bytes_max_(previous_bytes_max) {}
   ~EventPool();
@@ -28,18 +30,22 @@ class EventPool {
   EventPool& operator=(const EventPool&) = delete;
 
   [[nodiscard]] Events take_events(kv::HistoryRead& read);
-  // The pair that an event of this pool has replaced or deleted; null: none, or that revision is compacted.
+  // Returns the key-value pair that `event` replaced or deleted. Returns null if there was no such pair, or if its
+  // revision is compacted. `event` must come from this pool.
   [[nodiscard]] api::SharedEvent previous_of(const kv::Store& store, const api::HeldEvent& event);
-  // The record that previous_of() would have to ask the store's backend for, if any.
+  // Returns the id of the record that previous_of() would have to read from the store's backend, or nullopt if it needs
+  // no such read.
   [[nodiscard]] static std::optional<kv::RecordId> uncached_previous_of(const kv::Store& store,
                                                                         const api::HeldEvent& event);
-  // Drops the previous values that the pool holds, down to so many bytes.
+  // Releases the oldest previous values that the pool holds, until at most `kept_bytes` remain.
   void forget_previous(std::size_t kept_bytes = 0);
-  // The events in memory are of a store that is given up: none of them is given out again.
+  // Ensures that no event that is now in memory is returned again. Call it when the store that the events came from is
+  // discarded.
   void forget_events();
   [[nodiscard]] std::size_t previous_bytes() const { return previous_bytes_; }
 
-  // What is in memory only because a watcher has yet to take it. New events count here, and so do lists of events.
+  // Returns the counter for the memory that is in use only because some watcher has not consumed it yet. It includes
+  // newly read events and the lists of events.
   [[nodiscard]] base::SharedCount& lent_bytes() { return lent_bytes_; }
 
  private:
@@ -67,7 +73,7 @@ class EventPool {
 
   base::SharedCount own_lent_bytes_;
   base::SharedCount& lent_bytes_;
-  std::mutex mutex_;  // for `entries_`
+  std::mutex mutex_;  // Protects `entries_`.
   boost::intrusive::multiset<Entry, boost::intrusive::compare<Order>, boost::intrusive::constant_time_size<false>>
       entries_;
   const std::size_t previous_bytes_max_;

@@ -9,9 +9,10 @@
 namespace whitewater::watch {
 namespace {
 
-// One revision may have the bytes of so many pieces, so that the largest transaction is not long.
+// A revision may have the bytes of this many batches before it is treated as a LongRevision. The value is high enough
+// for the largest transaction.
 constexpr int pieces_per_revision_max = 16;
-// What a follower gets at once while memory is short.
+// The limit on the changes that a subscriber gets from one read while memory is short.
 constexpr std::size_t few_changes = 128;
 constexpr std::size_t recent_bytes_per_previous_byte = 32;
 
@@ -62,11 +63,13 @@ void Hub::advance(const kv::Store& store) {
   try {
     piece = read_store(store, revision_ + 1, told_);
   } catch (const kv::StoreDamage&) {
-    piece.reset();  // the replica is in the middle of its work
+    // Do not let the exception escape, because the replica is in the middle of its own work.
+    piece.reset();
   }
   if (!piece || piece->is_long) {
-    // An installed snapshot has skipped more than the history of its store holds, or the revision is damaged, or too
-    // long to keep. Whoever follows finds out when it reads on.
+    // The hub cannot provide the next revision. Either an installed snapshot has skipped revisions that its history
+    // does not contain, or the revision is damaged or too large to keep. Notify all subscribers, which find out the
+    // cause when they read.
     const kv::Revision lost = revision_ + 1;
     if (piece) newest_long_ = piece->upto;
     forget_all(piece ? piece->upto : told_);
@@ -90,7 +93,8 @@ std::optional<Piece> Hub::read_store(const kv::Store& store, kv::Revision first,
   return Piece{{}, history.position().main, true};
 }
 
-// The newest revision stays whatever it takes: its followers have not had their turn yet.
+// Adds changes to the recent ones, and evicts the oldest revisions while the memory limit is exceeded. The newest
+// revision is kept whatever its size, because its subscribers have not read it yet.
 void Hub::keep(Events changes) {
   for (api::SharedEvent& change : changes) {
     change->count_in(&recent_bytes_);

@@ -1,8 +1,10 @@
-// Hub: hears of every new revision of the store, and tells the followers that want one of its changes where to read on.
-// It keeps the recent changes once, for all of them. A follower that is slow has a revision to read from and no queue:
-// it costs the hub nothing, and later reads from the store's records what the hub has forgotten.
+// The Hub is notified of every new revision of the store. It tells each interested subscriber (Follower, unrelated to
+// the Raft role) at which revision to continue reading. It keeps one copy of the recent changes for all subscribers. A
+// slow subscriber has only a revision to read from and no queue, so it costs the hub nothing. It later reads from the
+// store whatever the hub has dropped.
 //
-// Pure; one for each member, on the replica's thread. The store comes with each call: an installed snapshot replaces it.
+// Each member has one Hub, which runs on the replica's thread and does no I/O itself. The store is passed to each call,
+// because installing a snapshot replaces the store.
 #pragma once
 
 #include <cstddef>
@@ -23,24 +25,30 @@ namespace whitewater::watch {
 class Follower {
  public:
   virtual ~Follower() = default;
-  // The follower has to read on from this revision: it has a change in a range that the follower has asked for, or is
-  // long, or the changes from here on are gone. Not called for every later change.
+  // Tells the subscriber to continue reading at `revision`. The hub calls it if that revision changes a key in a
+  // subscribed range, if it is too large to keep in memory, or if the changes from there on are no longer available. It
+  // is not called again for every later change.
   virtual void on_change(kv::Revision revision) = 0;
 };
 
 struct HubOptions {
-  std::size_t recent_bytes_max = 32UL << 20;  // of changes that are kept for followers
-  // What is read without a break, and what a client may hold that does not take it.
+  // The limit on the memory of the recent changes that the hub keeps for its subscribers.
+  std::size_t recent_bytes_max = 32UL << 20;
+  // The size of one batch of changes. It limits both how much is read at once and how much a client that does not read
+  // can keep in memory.
   kv::HistoryLimits piece = {.changes = 1000, .bytes = 128UL << 10};
-  std::uint64_t seed = 0;                   // WatchedRanges
-  base::SharedCount* lent_bytes = nullptr;  // EventPool
+  // The seed for the random priorities in WatchedRanges.
+  std::uint64_t seed = 0;
+  // The counter for the memory that watchers hold. It is passed to the EventPool.
+  base::SharedCount* lent_bytes = nullptr;
 };
 
-// The changes of some whole revisions.
+// A batch that contains all changes of one or more consecutive revisions.
 struct Piece {
   Events changes;
   kv::Revision upto = 0;
-  bool is_long = false;  // the revision `upto` has too many changes for a piece; see Hub::long_revision()
+  // Whether the revision `upto` has too many changes for one batch. It must then be read through Hub::long_revision().
+  bool is_long = false;
 };
 
 class Hub {
@@ -52,44 +60,49 @@ class Hub {
 
   [[nodiscard]] const HubOptions& options() const { return options_; }
 
-  // The store has reached `revision`. Nothing is read, and nothing happens while nobody follows.
+  // Records that the store has reached `revision`. It reads nothing, and has no further effect while there are no
+  // subscribers.
   void on_revision(kv::Revision revision) { told_ = revision; }
   [[nodiscard]] bool has_news() const { return has_store_ && followers_.count() > 0 && told_ > revision_; }
-  // Reads a piece of what is new, and tells those who want it. It does not throw at damage: each follower meets that when it
-  // reads on.
+  // Reads one batch of new changes, and notifies the subscribers whose ranges they affect. It does not throw if the
+  // store is damaged. Each subscriber encounters the damage when it reads those changes itself.
   void advance(const kv::Store& store);
-  // The store is given up, and the next one may have other changes or a lower revision. The followers that are left must
-  // not read on. The hub stands still until the next catch_up().
+  // Call this when the store is discarded. The next store may have different changes or a lower revision, so the
+  // remaining subscribers must not continue reading. The hub stays idle until the next catch_up().
   void forget_store();
 
-  // Followers have been told of everything up to here.
+  // Returns the revision up to which the subscribers have been notified of all changes.
   [[nodiscard]] kv::Revision revision() const { return revision_; }
-  // While nobody follows, the hub falls behind. To be called before revision() decides where someone begins.
+  // Brings the hub up to the store's revision, which the hub does not track while it has no subscribers. Call it before
+  // using revision() to decide where a new watch starts.
   void catch_up(const kv::Store& store);
 
-  // Kept by the clients' watches.
+  // Returns the counters for the watch metrics. Each ClientWatches updates them.
   [[nodiscard]] WatchCounts& counts() { return counts_; }
 
-  // From the revision after revision() on. `follower` may follow many ranges, and one range many times.
+  // Subscribes `follower` to the changes in `range` that come after revision(). A follower may subscribe to many
+  // ranges, and to the same range several times.
   void follow(const kv::KeyRange& range, Follower* follower) { followers_.add(range, follower); }
   void unfollow(const kv::KeyRange& range, Follower* follower) {
     followers_.remove(range, follower);
     if (followers_.count() == 0) forget_all(revision_);
   }
 
-  // The changes from revision `first` on, which is at most revision(). Without room only a few recent changes
-  // are given out, and otherwise nothing. Errors: compacted. Throws kv::StoreDamage.
+  // Returns a batch of changes that starts at revision `first`, which must not exceed revision(). If `has_room` is
+  // false, it returns only a few recent changes, or nullopt if that is not possible. Returns the error `compacted` if
+  // the revision is compacted. Throws kv::StoreDamage if the store is damaged.
   [[nodiscard]] std::variant<kv::ErrorCode, std::optional<Piece>> read(const kv::Store& store, kv::Revision first,
                                                                        bool has_room = true);
-  // The same object for all who ask while somebody holds it.
+  // Returns the reader for a revision that is too large for one batch. All callers share one object for as long as any
+  // of them holds it.
   [[nodiscard]] std::shared_ptr<LongRevision> long_revision(kv::Revision revision);
 
   [[nodiscard]] EventPool& pool() { return pool_; }
-  // With their previous values.
+  // Returns the memory of the recent changes, including their cached previous values.
   [[nodiscard]] std::size_t recent_bytes() const { return recent_bytes_ + pool_.previous_bytes(); }
 
  private:
-  // Nothing: compacted.
+  // Reads one batch of changes from the store. Returns nullopt if they have been compacted.
   [[nodiscard]] std::optional<Piece> read_store(const kv::Store& store, kv::Revision first, kv::Revision last);
   void keep(Events changes);
   void forget_oldest();
@@ -104,8 +117,10 @@ class Hub {
   bool has_store_ = true;
   kv::Revision told_ = 0;
   kv::Revision revision_ = 0;
-  kv::Revision newest_long_ = 0;  // spares each follower the read that tells it
-  // Every change from recent_start_ to revision_, in order.
+  // The newest revision that was too large for one batch. Remembering it saves each subscriber the read that would
+  // discover this.
+  kv::Revision newest_long_ = 0;
+  // All changes from `recent_start_` to `revision_`, in order.
   std::deque<api::SharedEvent> recent_;
   kv::Revision recent_start_ = 1;
   base::SharedCount recent_bytes_;

@@ -1,6 +1,7 @@
-// LongRevision: a revision with more events than should be in memory, as slices that are read from the store when they
-// are needed. It remembers the lowest and highest key of each slice, so that the revision is scanned once and a watch of a
-// few keys reads only their slices. Pure; shared by the watches that have yet to pass the revision.
+// LongRevision gives access to a revision that has too many events to hold in memory. It reads the revision from the
+// store in slices, on demand. It remembers the lowest and highest key of each slice, so that the revision is scanned
+// only once and a watch on a few keys reads only the relevant slices. All watches that still have to deliver the
+// revision share the object. It does no I/O itself.
 #pragma once
 
 #include <array>
@@ -15,7 +16,7 @@ namespace whitewater::watch {
 
 class LongRevision {
  public:
-  // `pool` outlives it.
+  // `pool` must outlive this object.
   LongRevision(EventPool& pool, kv::Revision revision, kv::HistoryLimits slice_limits)
       : pool_(pool), revision_(revision), slice_limits_(slice_limits) {}
   ~LongRevision() { pool_.lent_bytes() -= bounds_bytes_; }
@@ -23,16 +24,18 @@ class LongRevision {
   LongRevision& operator=(const LongRevision&) = delete;
 
   [[nodiscard]] kv::Revision revision() const { return revision_; }
-  // Slices count from 0. One may be asked for when all before it were read or ruled out.
+  // Returns whether the revision has a slice with this index, counting from 0. A slice may be requested only after all
+  // earlier slices have been read or ruled out by may_hold().
   [[nodiscard]] bool has_slice(std::size_t slice) const { return slice < bounds_.size() || !is_scanned_; }
   [[nodiscard]] bool may_hold(std::size_t slice, const kv::KeyRange& range) const;
-  // Valid until the next call. Null: the revision is compacted.
+  // Returns the events of a slice, or null if the revision has been compacted. The result is valid until the next call.
   [[nodiscard]] const Events* read(const kv::Store& store, std::size_t slice);
 
  private:
   struct Bounds {
     kv::RecordId last;
-    std::string lowest;  // the beginnings of these keys
+    // The lowest and the highest key of the slice, each truncated to a prefix of limited length.
+    std::string lowest;
     std::string highest;
   };
   struct Cached {
@@ -48,7 +51,7 @@ class LongRevision {
   std::vector<Bounds> bounds_;
   std::size_t bounds_bytes_ = 0;
   bool is_scanned_ = false;
-  std::array<Cached, 2> cache_;  // the newer one first
+  std::array<Cached, 2> cache_;  // The two slices that were read last, with the newer one first.
 };
 
 }  // namespace whitewater::watch

@@ -1,4 +1,4 @@
-// WatchCounts: how many watches a member has, for its metrics. Plain data.
+// WatchCounts holds the counters behind a member's watch metrics. It is plain data.
 #pragma once
 
 #include <cstddef>
@@ -7,10 +7,10 @@
 namespace whitewater::watch {
 
 struct WatchCounts {
-  std::size_t clients = 0;  // streams
+  std::size_t clients = 0;  // The number of open watch streams.
   std::size_t watches = 0;
-  std::size_t behind = 0;    // of them, those that read the past
-  std::uint64_t events = 0;  // for clients, ever
+  std::size_t behind = 0;    // The number of watches that are still catching up on past revisions.
+  std::uint64_t events = 0;  // The total number of events that have been produced for clients.
 };
 
 }  // namespace whitewater::watch

@@ -1,9 +1,10 @@
-// WatchedRanges: which members want the changes of a key, when each member has given the keys that it wants: one key, or a
-// range of them. Pure; knows neither changes nor revisions. A look-up takes the logarithm of the number of different
-// ranges, and as much again for each range that holds the key.
+// WatchedRanges finds the subscribers (`Member`) that are interested in a key. Each subscriber registers a single key
+// or a range of keys. The class knows nothing of changes or revisions, and does no I/O. A lookup takes O(log n) for n
+// distinct ranges, plus O(log n) for each range that contains the key.
 //
-// Ranges are in a treap: a search tree by their beginning, and a heap by random priorities, which keep it flat. Each node
-// knows how far the ranges below it reach (an interval tree; Cormen et al., Introduction to Algorithms, 14.3).
+// The ranges are stored in a treap, which is a search tree ordered by range start and kept balanced by random heap
+// priorities. Each node also records the furthest end of any range in its subtree, which makes it an interval tree
+// (Cormen et al., Introduction to Algorithms, 14.3).
 #pragma once
 
 #include <algorithm>
@@ -23,12 +24,13 @@ namespace whitewater::watch {
 template <class Member>
 class WatchedRanges {
  public:
-  // The seed of the priorities: one that a client cannot know, or it could make the tree a list.
+  // `seed` determines the treap's random priorities. Clients must not be able to guess it, or they could degrade the
+  // tree into a list.
   explicit WatchedRanges(std::uint64_t seed) : rng_(seed) {}
 
   [[nodiscard]] std::size_t count() const { return count_; }
 
-  // A member may be added several times, also with the same range.
+  // Registers `member` for `range`. A member may be added several times, even with the same range.
   void add(const kv::KeyRange& range, Member* member) {
     ++count_;
     if (range.is_single()) {
@@ -39,7 +41,7 @@ class WatchedRanges {
       insert(root_, range, member);
     }
   }
-  // As often as it was added.
+  // Removes one registration of `member` for `range`. Call it once for each add().
   void remove(const kv::KeyRange& range, Member* member) {
     WW_ASSERT(count_ > 0);
     --count_;
@@ -52,14 +54,15 @@ class WatchedRanges {
     }
   }
 
-  // Calls visit(Member&) for each time that a member was added with a range that holds `key`.
+  // Calls visit(Member&) once for each registration whose range contains `key`.
   template <class Visit>
   void for_each(std::string_view key, const Visit& visit) const {
     for_each_list(key, [&](const Members& members) {
       for (Member* member : members) visit(*member);
     });
   }
-  // The same, but leaves out the ranges that a call with the same `round` has visited. Rounds count from 1.
+  // Works like for_each(), but skips the ranges that an earlier call with the same `round` has visited. `round` must be
+  // at least 1.
   template <class Visit>
   void for_each_once(std::string_view key, std::uint64_t round, const Visit& visit) const {
     for_each_list(key, [&](const Members& members) {
@@ -79,7 +82,7 @@ class WatchedRanges {
   struct Members : std::vector<Member*> {
     mutable std::uint64_t round = 0;
   };
-  // Where a range ends. No key is at or behind an open end.
+  // The exclusive end of a range. An open end lies after every key.
   struct End {
     std::string_view key;
     bool is_open = false;
@@ -95,7 +98,8 @@ class WatchedRanges {
     Members members;
     std::unique_ptr<Node> left;
     std::unique_ptr<Node> right;
-    const Node* furthest = nullptr;  // of this one and those below, the one whose range ends last
+    // The node in this subtree, including this node, whose range ends last.
+    const Node* furthest = nullptr;
 
     [[nodiscard]] End end() const { return {end_key, is_open}; }
     void find_furthest() {
@@ -110,14 +114,15 @@ class WatchedRanges {
   [[nodiscard]] static End end_of(const kv::KeyRange& range) {
     return range.is_open() ? End{{}, true} : End{range.end(), false};
   }
-  // Below zero: the range's place is left of the node.
+  // Orders ranges by start and then by end. Returns a negative number if `range` belongs to the left of `node`, zero if
+  // it is the node's range, and a positive number otherwise.
   [[nodiscard]] static int compare(const kv::KeyRange& range, const Node& node) {
     if (const int order = range.begin().compare(node.begin); order != 0) return order;
     const End end = end_of(range);
     return end < node.end() ? -1 : end == node.end() ? 0 : 1;
   }
 
-  // True when none is left.
+  // Removes one occurrence of `member` from the list. Returns true if the list is then empty.
   static bool take_out(Members& members, Member* member) {
     const auto place = std::find(members.begin(), members.end(), member);
     WW_ASSERT(place != members.end());
@@ -126,7 +131,7 @@ class WatchedRanges {
     return members.empty();
   }
 
-  // The child takes its parent's place.
+  // Rotates the subtree so that the child on `side` takes its parent's place.
   static void rotate(Tree& parent, Tree Node::* side, Tree Node::* other) {
     Tree child = std::move((*parent).*side);
     (*parent).*side = std::move((*child).*other);
@@ -165,7 +170,7 @@ class WatchedRanges {
     tree->find_furthest();
   }
 
-  // Every range of `left` is before those of `right`.
+  // Joins two treaps into one. Every range in `left` must sort before every range in `right`.
   [[nodiscard]] static Tree merge(Tree left, Tree right) {
     if (!left) return right;
     if (!right) return left;
