@@ -24,8 +24,8 @@ class ConfigWatch {
   [[nodiscard]] bool is_reloadable() const { return is_reloadable_; }
   [[nodiscard]] const std::string& path() const { return path_; }
 
-  // Reads the options file, for look() or reload(). It may be called on any thread, and blocks for a second if the
-  // file's mount hangs.
+  // Reads the options file, for look() or reload(). It may be called on any thread. If the file's mount hangs, it
+  // blocks for a second, or for five seconds on the first read.
   [[nodiscard]] base::FileText read() const;
   // Handles the result of a periodic read of the options file. A change is applied only after two consecutive reads
   // return the same text, because an editor may still be writing the file.

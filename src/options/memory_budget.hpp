@@ -47,9 +47,9 @@ struct MemoryBudget {
   }
 };
 
-// Divides `memory_bytes` into shares. From 4 GiB upward, only the clients' shares, the reserve and the key index keep
-// growing, because even a busy member cannot use more of the others. A value of 0 means that the amount is unknown, and
-// is treated as plenty.
+// Divides `memory_bytes` into shares. From 4 GiB upward, only the clients' shares, the record cache, the reserve and
+// the key index keep growing, because even a busy member cannot use more of the others. A value of 0 means that the
+// amount is unknown, and is treated as plenty.
 [[nodiscard]] MemoryBudget share_memory(std::uint64_t memory_bytes);
 
 // The current split of memory between the key index and the pool from which clients borrow.

@@ -44,7 +44,8 @@ std::string folded_point(std::string_view text) {
   return word.ends_with("utc") ? word.replace(word.size() - 3, 3, "z") : word;
 }
 
-// Returns the UTC offset that `text` states at its end, as in 14:05+01:00. Without one, returns the local zone's offset at `time`.
+// Returns the UTC offset at the end of `text`, as in 14:05+01:00. If there is none, returns the local time zone's
+// offset at `time`.
 std::chrono::seconds offset_in(const std::string& text, Time time, const LocalClock& clock) {
   const std::size_t zone = text.find_first_of("z+-", text.find(':'));
   const auto epoch =

@@ -18,7 +18,8 @@ class Revert {
   // clients.
   Revert(std::optional<Kind> only, SaveValue save) : only_(only), save_(std::move(save)) {}
 
-  // Call this for each change of a selected key in the reverted revisions, oldest first. Returns whether the change will be reverted.
+  // Must be called for each change to a selected key in the reverted revisions, oldest first. Returns whether the
+  // change will be reverted.
   bool add(const Change& change);
   // Returns the plan. `before` is the state of the store just before the first reverted revision.
   [[nodiscard]] Plan finish(const State& before, const State& present) &&;

@@ -101,8 +101,8 @@ void Writer::write(const etcdserverpb::TxnRequest& batch) {
   }
 }
 
-// A key that already has its planned content counts as written. Either an attempt whose response was lost or a second
-// undo wrote it.
+// If a step's key already has its planned content, the step counts as written. That happens after an attempt whose
+// response was lost, or when a second undo wrote the key.
 bool Writer::drop_overtaken(std::size_t count) {
   const std::vector<const Difference*> steps(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(count));
   std::vector<Difference> now(count);
