@@ -6,7 +6,7 @@
 // the history, in a group with other such watches. A group that has started reading never moves back, so a new watch
 // delays neither the up-to-date watches nor those that are catching up.
 //
-// The class does no I/O. The stream's gRPC call owns it, and it runs on the replica's thread.
+// The class does no I/O. The call that serves the stream owns it, and it runs on the replica's thread.
 #pragma once
 
 #include <cstdint>
