@@ -3,10 +3,12 @@
 #include "discovery/dns/guesses.hpp"
 #include "founding/founding_fsm.hpp"
 
-// The next steps of the status: what a person can do while founding waits.
+// This file builds the advice in the bootstrap status, which tells an operator what to do while the bootstrap is
+// waiting.
 namespace whitewater::founding {
 
-// For founders that do not answer.
+// Returns advice for the operator when the initial members in `names` do not answer. The result is empty if there is no
+// specific advice.
 std::string FoundingFsm::step_for_silent(const std::vector<std::string>& names) const {
   if (!book_.next_step.empty()) return book_.next_step;
   if (!options_.is_pod) return {};
@@ -20,8 +22,9 @@ std::string FoundingFsm::step_for_silent(const std::vector<std::string>& names) 
          "answer; a network policy must allow the port from pod to pod";
 }
 
-// For members whose names do not begin at the first ordinal, and who would wait for ever for a member of that name.
-// Empty for all others.
+// Returns advice for the operator if the members' names do not begin at the expected first ordinal. Such members would
+// wait forever for a member named `first`. Advice on repairing discovery takes precedence. In all other cases the
+// result is empty.
 std::string FoundingFsm::step_for_first(const Round& round, const std::string& first) const {
   if (!book_.next_step.empty()) return book_.next_step;
   std::uint32_t lowest = *ordinal_;
@@ -38,7 +41,7 @@ std::string FoundingFsm::step_for_first(const Round& round, const std::string& f
          " (WHITEWATER_BOOTSTRAP_FIRST). Else " + first + " has to start: `whitewater doctor` at it tells more";
 }
 
-// For a founder that answers, but not at the address that it advertises.
+// Returns advice for the operator when the initial member `name` answers, but not at the address that it advertises.
 std::string FoundingFsm::step_for_address(const std::string& name, const std::string& advertise) {
   const auto address = base::parse_host_port(advertise);
   const auto pod = address ? discovery::guess_basis_of(address->host) : std::nullopt;
@@ -51,7 +54,8 @@ std::string FoundingFsm::step_for_address(const std::string& name, const std::st
          service + ": correct it, or add a headless service of that name with publishNotReadyAddresses: true";
 }
 
-// Where a founder has answered in this round, if not at the address that it advertises.
+// Returns the address at which `founder` answered in this round of HELLO requests. Returns nullopt if it answered at
+// its advertised address, or did not answer at all.
 std::optional<base::HostPort> FoundingFsm::other_address_of(const Founder& founder) const {
   const auto advertised = base::parse_host_port(founder.advertise);
   std::optional<base::HostPort> other;
@@ -63,7 +67,8 @@ std::optional<base::HostPort> FoundingFsm::other_address_of(const Founder& found
   return other;
 }
 
-// Reports which promises the coordinator waits for, and why they have not come.
+// Updates the coordinator's status with the initial members that have not yet promised, and the reason why each PREPARE
+// failed.
 void FoundingFsm::report_drives() {
   std::string text;
   std::string step;
@@ -87,8 +92,9 @@ void FoundingFsm::report_drives() {
              "all founders agree; waiting for the promise of " + (text.empty() ? std::string("nobody") : text), step);
 }
 
-// Reports what a founder waits for whose set has settled. A coordinator that has prepared the set asks for promises at
-// once: if this member has no request yet, it cannot be reached at the address that it advertises.
+// Updates the status of an initial member that has seen a stable set of members and now waits for the coordinator. A
+// coordinator sends PREPARE as soon as it has prepared the set. If it is already in that state, it therefore cannot
+// reach this member at the advertised address.
 void FoundingFsm::report_coordinator(const Round& round, const Founder& coordinator, const std::string& who,
                                      const std::string& remark) {
   const auto text = who + " answer and agree; waiting for " + coordinator.name;
@@ -102,7 +108,8 @@ void FoundingFsm::report_coordinator(const Round& round, const Founder& coordina
              step_for_address(options_.name, options_.advertise));
 }
 
-// Without a count a set must hold ordinal 0. Empty where that member exists.
+// Returns the advice to configure the number of initial members, because a bootstrap without that number requires a
+// member with ordinal 0. Returns an empty string if this member's name has an ordinal and member 0 is known.
 std::string FoundingFsm::step_for_count(const Round& round) const {
   const auto first = std::string(discovery::stem_of(options_.name)) + "-0";
   if (ordinal_ && (ordinal_ == 0U || round.ordinals.contains(0) || book_.is_discovered(first))) return {};

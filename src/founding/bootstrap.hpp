@@ -1,5 +1,5 @@
-// The values of the bootstrap: what a member keeps on disk, what it is told at its start, what the two machines want
-// done (founding/founding_fsm.hpp, cluster/roll_call_fsm.hpp) and what they say of themselves. Plain data.
+// This header defines the plain data types of the bootstrap: a member's durable state, its startup options, and the
+// actions and status that the two state machines produce (founding/founding_fsm.hpp, cluster/roll_call_fsm.hpp).
 #pragma once
 
 #include <cstdint>
@@ -19,132 +19,167 @@
 
 namespace whitewater::founding {
 
-// What must survive a crash. `state`, `cluster_id` and `set_hash` are those of the meta record; `founders` is
-// encode(FounderSet), kept from PREPARE on, at most founder_set_bytes_max. A member whose log is empty and whose
-// `founders` is not has to write entry 1 (founding_entry) before anything else: it crashed between the decision and the
-// entry.
+// The bootstrap state that must survive a crash. `state`, `cluster_id` and `set_hash` mirror the meta record on disk.
+// If a member's log is empty but `founders` is not, the member crashed between committing the bootstrap and writing log
+// entry 1. It must then write that entry (see founding_entry) before anything else.
 struct BootstrapMeta {
   MemberState state = MemberState::fresh;
-  base::ClusterId cluster_id;  // zero unless member or removed
-  std::uint64_t set_hash = 0;  // zero unless prepared, or a member that founded
-  std::string founders;        // empty unless prepared, or a member that founded
-  // Of a member: when its cluster was founded, as ClusterFacts::founded_at.
+  base::ClusterId cluster_id;  // The id of the member's cluster. It is zero unless the state is `member` or `removed`.
+  // The hash of the set of initial members. It is zero unless this member has promised a set or bootstrapped with it.
+  std::uint64_t set_hash = 0;
+  // The set of initial members as encode(FounderSet), at most founder_set_bytes_max long. It is stored from PREPARE on,
+  // and is empty unless this member has promised a set or bootstrapped with it.
+  std::string founders;
+  // The time at which the member's cluster was bootstrapped, in the format of ClusterFacts::founded_at.
   std::uint32_t founded_at = 0;
-  bool is_rebuilt = false;   // as ClusterFacts::is_rebuilt
-  bool is_restored = false;  // this member founded it with restored data
+  // True if the cluster was created from an earlier cluster's data (see ClusterFacts::is_rebuilt).
+  bool is_rebuilt = false;
+  bool is_restored = false;  // True if this member bootstrapped the cluster with data restored from a backup.
   bool operator==(const BootstrapMeta&) const = default;
 };
-// Entry 1 of a founder's log (term 1, index 1), the same bytes on each; nothing for any other member, or when
-// `founders` does not decode.
+// Returns the first log entry (term 1, index 1) of an initial member. It has the same bytes on all initial members.
+// Returns nullopt if this member did not bootstrap the cluster, or if `meta.founders` cannot be decoded.
 [[nodiscard]] std::optional<core::Entry> founding_entry(const BootstrapMeta& meta);
 
 struct BootstrapOptions {
-  std::string name;  // "whitewater-0", or what the machine is called
+  std::string name;  // The member's name, such as "whitewater-0" or the machine's host name.
   base::NodeId node_id;
   base::Incarnation incarnation;
-  std::string advertise;                     // "host:port", as in every founder's configuration
-  std::uint32_t expect = 0;                  // founders, 1..founders_max; 0 = not stated: they are inferred (rule 7)
-  std::optional<std::uint32_t> first;        // ordinal of the first founder, where it is stated
-  bool single = false;                       // the operator's word that expect = 1 is meant
-  bool join_only = false;                    // the operator says that the cluster exists
-  bool is_pod = false;                       // Kubernetes runs this member: for advice
-  std::string token;                         // per release; equal on all members
-  std::string origin;                        // of the restored data that this member holds (rule 10); empty: none
-  bool awaits_restore = false;               // founds nothing without such data
-  base::Duration settle = base::seconds(1);  // the same set in two rounds this far apart
-  base::Duration infer_settle = base::seconds(10);    // the same without a count, over inferred_rounds_min rounds
-  base::Duration poll_min = base::milliseconds(250);  // between rounds, doubling while nothing changes
+  // The member's advertised "host:port", which goes into the Raft configuration of every initial member.
+  std::string advertise;
+  // The number of initial members, from 1 to founders_max. If it is 0, the number is inferred from the members that
+  // answer (bootstrap rule 7).
+  std::uint32_t expect = 0;
+  // The ordinal in the name of the first initial member, if the operator has configured it.
+  std::optional<std::uint32_t> first;
+  bool single = false;  // True if the operator has confirmed that `expect` = 1, a cluster of one member, is intended.
+  // True if the operator says that the cluster already exists, so this member must not bootstrap one.
+  bool join_only = false;
+  bool is_pod = false;  // True if this member runs in a Kubernetes pod. This only affects the advice to the operator.
+  std::string token;    // The bootstrap token, which is the same on all members of one deployment (Helm release).
+  // The hash that identifies the restored data on this member (bootstrap rule 10). It is empty if the member holds no
+  // restored data.
+  std::string origin;
+  bool awaits_restore = false;  // True if this member must not bootstrap a cluster unless it holds restored data.
+  // Before the bootstrap, two rounds of HELLO requests at least this far apart must show the same set of members.
+  base::Duration settle = base::seconds(1);
+  // The replacement for `settle` when the number of initial members is inferred. The set must then also stay the same
+  // for inferred_rounds_min rounds.
+  base::Duration infer_settle = base::seconds(10);
+  // The initial delay between rounds of HELLO requests. It doubles up to `poll_max` while nothing changes.
+  base::Duration poll_min = base::milliseconds(250);
   base::Duration poll_max = base::seconds(2);
-  base::Duration exchange_timeout = base::seconds(2);  // an exchange without an answer counts as failed
-  base::Duration orphan_after = base::seconds(30);     // silence of the cluster that is waited for
-  // How long a single founder waits to learn how many members its StatefulSet wants; 0: it has no way to learn it.
+  // The time after which a request to a peer counts as failed if it has no reply.
+  base::Duration exchange_timeout = base::seconds(2);
+  // How long a cluster that this member waits for must be silent before the member assumes that it no longer exists.
+  base::Duration orphan_after = base::seconds(30);
+  // How long a member waits to learn its StatefulSet's replica count before it bootstraps a cluster of one. It is 0 if
+  // the member has no way to learn the count.
   base::Duration replicas_wait{0};
-  std::uint64_t unix_seconds = 0;  // the time of day when the FSM is made; 0: not known
+  std::uint64_t unix_seconds = 0;  // The Unix time at which the state machine is constructed, or 0 if it is unknown.
 };
-// Empty text when the options can be used, otherwise what to change.
+// Returns an empty string if the options are valid, and otherwise a message that says what is wrong.
 [[nodiscard]] std::string refusal_of(const BootstrapOptions& options);
 
-// Without a count (rule 7) a set needs at least this many founders, and has to be the same in this many rounds.
+// If the number of initial members is not configured (bootstrap rule 7), a bootstrap needs at least
+// inferred_founders_min members. They must be the same in inferred_rounds_min consecutive rounds of HELLO requests.
 inline constexpr std::size_t inferred_founders_min = 3;
 inline constexpr std::uint32_t inferred_rounds_min = 3;
 
-// A formed cluster as this member knows it: decides what it says in HELLO and which peers it goes on asking. `commit`
-// and `members` are those of the committed configuration, because an uncommitted change can still be lost.
+// This member's view of its running cluster. The view determines what the member reports in HELLO and which peers it
+// keeps polling. `commit` and `members` describe the committed configuration, because an uncommitted change can still
+// be lost.
 struct ClusterView {
   base::Term term;
   base::Index commit;
   std::vector<core::Member> members;
-  bool is_in_configuration = false;  // this member is one of them
-  bool has_silent_members = false;   // another one of them is not connected
-  bool is_without_leader = false;    // as far as this member knows
-  bool holds_entries = false;        // in its log; after a restart `commit` is 0 until a leader has told it
-  bool has_data = false;             // a key was ever written to its store
-  std::uint64_t revision = 0;        // of its store; 0: not known
+  bool is_in_configuration = false;  // True if this member is listed in `members`.
+  bool has_silent_members = false;   // True if some other member in `members` is not connected.
+  bool is_without_leader = false;    // True if this member knows of no leader.
+  // True if this member's log is not empty. `commit` cannot show that, because after a restart it is 0 until a leader
+  // has sent it.
+  bool holds_entries = false;
+  bool has_data = false;       // True if a key has ever been written to this member's store.
+  std::uint64_t revision = 0;  // The revision of this member's store, or 0 if it is unknown.
 };
 
-// Ask `address` and hand the answer to on_reply, or its absence to on_exchange_failed, with the same id.
+// This action tells the owner to send `request` to `address`. The owner passes the reply to on_reply(), or reports a
+// failure to on_exchange_failed(), with the same `id`.
 struct SendExchange {
   std::uint64_t id = 0;
   base::HostPort address;
   BootstrapRequest request;
 };
-// Make `meta` durable, then call on_persisted(id). At most one is under way.
+// This action tells the owner to make `meta` durable and then call on_persisted(id). At most one Persist is in progress
+// at a time.
 struct Persist {
   std::uint64_t id = 0;
   BootstrapMeta meta;
 };
-// Answer the request that came in under this id.
+// This action tells the owner to send `reply` in response to the incoming request with this `id`.
 struct SendReply {
   std::uint64_t id = 0;
   BootstrapReply reply;
 };
-// This member founds: its meta is durable; write entry 1, then start Raft.
+// This action reports that this member has bootstrapped a new cluster and that its BootstrapMeta is durable. The owner
+// writes log entry 1 and then starts Raft.
 struct Found {
   base::ClusterId cluster_id;
   core::Configuration configuration;
 };
-// There is a cluster: its meta is durable; start Raft with an empty configuration and wait to be added.
+// This action reports that this member joins an existing cluster and that its BootstrapMeta is durable. The owner
+// starts Raft with an empty configuration and waits for the leader to add this member.
 struct Join {
   base::ClusterId cluster_id;
-  std::vector<core::Member> members;  // as the member that answered knows them; may be empty
+  // The cluster's members, as reported by the peer that answered. The list may be empty.
+  std::vector<core::Member> members;
 };
-// The reason changed to one that needs a person. Bootstrap keeps watching, and goes on by itself once that is safe.
+// This action reports that the bootstrap is blocked for a new reason that requires an operator. The state machine keeps
+// polling, and continues by itself once that is safe.
 struct Refuse {
   std::string reason;
 };
-// A peer said HELLO or answered one, before there is a cluster or after: the membership adds joiners and learns
-// addresses from it.
+// This action reports that a peer has sent or answered a HELLO, before or after the bootstrap. The membership code uses
+// it to add new members and to learn addresses.
 struct PeerSeen {
   PeerInfo info;
 };
-// The cluster that this member joined is gone before it added this member: begin anew, as another node. Comes once.
+// This action reports that the cluster that this member joined disappeared before it added this member. The owner must
+// start over with a new node id. The action is emitted only once.
 struct Orphaned {
   base::ClusterId cluster_id;
 };
 using BootstrapAction = std::variant<SendExchange, Persist, SendReply, Found, Join, Refuse, PeerSeen, Orphaned>;
 
 enum class BootstrapPhase : std::uint8_t {
-  looking,    // waiting for peers to be found and to answer
-  settling,   // all agree; waiting for a second identical round
-  preparing,  // a set is promised and not yet committed
-  refused,    // needs a person
+  looking,    // The member waits for peers to be discovered and to answer.
+  settling,   // All initial members agree, and the member waits for another round of HELLO requests to confirm that.
+  preparing,  // The member has promised a set of initial members, which is not yet committed.
+  refused,    // The bootstrap is blocked until an operator acts.
   founded,
-  joined,  // belongs to a cluster that others founded; waits to be added by it
+  joined,  // The member has joined a cluster that others bootstrapped, and waits for that cluster to add it.
 };
 struct BootstrapStatus {
   BootstrapPhase phase = BootstrapPhase::looking;
-  std::string reason;             // a sentence for readiness, doctor and the log
-  std::string next_step;          // the way out where the reason has one of its own; empty: doctor's general advice
-  base::ClusterId cluster_id;     // of founded and joined
-  bool is_inferred = false;       // this run founds, or has founded, without a stated number of founders
-  base::ClusterId other_cluster;  // of founded and joined: another one that answers under this service, else zero
-  bool is_outranked = false;      // the other cluster stays; this member's has to go, and takes no clients (rule 8)
-  // The cluster is outranked, and no majority of other members counts on this one. If this member has never stored
-  // anything, it should begin anew and join the cluster that stays.
+  std::string reason;  // A sentence that explains the phase. The readiness check, `doctor` and the log show it.
+  // Advice for the operator that is specific to `reason`. If it is empty, `doctor` gives its general advice.
+  std::string next_step;
+  base::ClusterId cluster_id;  // The id of this member's cluster, in the phases `founded` and `joined`.
+  // True if this process is bootstrapping, or has bootstrapped, without a configured number of initial members.
+  bool is_inferred = false;
+  // The id of a second cluster that answers under the same service, or zero. It is set only in the phases `founded` and
+  // `joined`.
+  base::ClusterId other_cluster;
+  // True if `other_cluster` takes precedence over this member's cluster, which therefore refuses clients (bootstrap
+  // rule 8).
+  bool is_outranked = false;
+  // True if another cluster takes precedence over this member's cluster, and no majority of other members depends on
+  // this member. If this member has never stored anything, it should start over and join the other cluster.
   bool is_stray = false;
 };
 
-// The actions of both state machines. The ids of exchanges, writes and requests are unique among both.
+// The queue of actions that FoundingFsm and RollCallFsm share. The ids of requests and writes are unique across both
+// state machines.
 struct BootstrapOutbox {
   std::uint64_t next_id = 1;
   std::vector<BootstrapAction> actions;

@@ -31,8 +31,9 @@ ByteWriter begin(std::string& out, Kind kind) {
   return writer;
 }
 
-// A member of a cluster does not found, so it has no observed_hash. The facts of its cluster travel in that field:
-// earlier versions write 0 there for a member and do not read it.
+// These constants pack ClusterFacts into the 64-bit wire field of `observed_hash`. That field is free when the sender
+// belongs to a cluster, because such a member never bootstraps. Earlier versions write 0 there for such a member and do
+// not read the field.
 constexpr std::uint64_t facts_are_stated = 1ULL << 63;
 constexpr std::uint64_t facts_have_data = 1ULL << 32;
 constexpr std::uint64_t facts_are_rebuilt = 1ULL << 33;
@@ -83,7 +84,8 @@ void put(ByteWriter& writer, const PeerInfo& info) {
   }
 }
 
-// Errors other than "cut short" are put into `error`; the reader latches the rest.
+// The take_*() functions report an invalid value through `error`. Truncated input is recorded by `reader` itself, which
+// then stays in its failed state.
 MemberState take_state(ByteReader& reader, Errc& error) {
   const auto value = reader.u8();
   if (value > static_cast<std::uint8_t>(MemberState::removed)) error = Errc::malformed;
@@ -200,7 +202,8 @@ Result<BootstrapReply> take_reply(Kind kind, ByteReader& reader, Errc& error) {
   return ack;
 }
 
-// The frame around every message: version, kind, body, nothing after it.
+// Decodes one message, which consists of a version byte, a kind byte and a body that `take` reads. Trailing bytes are
+// an error.
 template <class Message, class Take>
 Result<Message> decode(std::string_view bytes, Take take) {
   if (bytes.size() > bootstrap_message_bytes_max) return Errc::limit_exceeded;

@@ -1,7 +1,7 @@
-// What members say to each other before there is a cluster (docs/decisions/0005): the payload of net's bootstrap
-// frames, always one request and one reply. HELLO asks; PREPARE, COMMIT and ABORT carry the two phases. Values and a
-// bounded codec: decoding arbitrary bytes never crashes and never allocates more than the input's size. Does not decide
-// anything.
+// This header defines the messages that members exchange before a cluster exists (docs/decisions/0005), and their
+// codec. They are the payload of the network layer's bootstrap frames, and every request has one reply. HELLO queries a
+// peer's state. PREPARE, COMMIT and ABORT implement the two-phase commit of the initial members. Decoding arbitrary
+// bytes never crashes and never allocates more than the size of the input.
 #pragma once
 
 #include <cstdint>
@@ -23,44 +23,54 @@ inline constexpr std::size_t bootstrap_message_bytes_max = 64UL << 10;
 inline constexpr std::size_t reason_bytes_max = 512;
 
 enum class MemberState : std::uint8_t {
-  fresh = 0,     // an empty disk that promised nothing
-  prepared = 1,  // promised one set of founders; only that set may be committed
-  member = 2,    // belongs to a cluster, for good
-  removed = 3,   // was removed from its cluster
+  fresh = 0,     // The member has an empty disk and has made no promise.
+  prepared = 1,  // The member has promised to bootstrap with one set of initial members, and may commit only that set.
+  member = 2,    // The member belongs to a cluster and never bootstraps again.
+  removed = 3,   // The member was removed from its cluster.
 };
 
-// What decides which of two clusters under one service stays.
+// The facts that a member reports about its cluster in HELLO. If two clusters answer under one service, these facts
+// decide which of them keeps serving clients.
 struct ClusterFacts {
-  bool is_stated = false;        // false: by a member of an earlier version, which does not say
-  bool has_data = false;         // a key was ever written to it
-  std::uint32_t founded_at = 0;  // seconds since 1970; 0: founded by an earlier version, so before any that says when
-  bool is_rebuilt = false;       // made from the data of a cluster that was given up: restored, or forced
-  bool is_outranked = false;     // the sender knows another cluster of its service, and that one stays
-  bool has_leader = false;       // the sender knows one now
-  bool is_lone = false;          // the sender is its only member, and it was not made by force-new-cluster
-  // The number of binary digits of its revision, which measures roughly how many writes it has taken; 0: not told.
+  bool is_stated = false;  // False if the sender runs an earlier version that does not send these facts.
+  bool has_data = false;   // True if a key has ever been written to the cluster.
+  // The Unix time in seconds at which the cluster was bootstrapped. It is 0 if an earlier version bootstrapped the
+  // cluster, which then counts as older than any cluster with a time.
+  std::uint32_t founded_at = 0;
+  // True if the cluster was created from an abandoned cluster's data, by a restore or by force-new-cluster.
+  bool is_rebuilt = false;
+  // True if the sender knows of another cluster under the same service that takes precedence over its own.
+  bool is_outranked = false;
+  bool has_leader = false;  // True if the sender currently knows a leader.
+  // True if the sender is the only member of its cluster, and the cluster was not created by force-new-cluster.
+  bool is_lone = false;
+  // The number of binary digits in the cluster's revision, which is a rough measure of how many writes it has accepted.
+  // It is 0 if it was not reported.
   std::uint8_t revision_bits = 0;
   bool operator==(const ClusterFacts&) const = default;
 };
 
-// What a process says of itself in HELLO and in every reply to it.
+// The state that a process reports about itself in a HELLO request and in every reply to HELLO.
 struct PeerInfo {
   std::string name;
   base::NodeId node_id;
   base::Incarnation incarnation;
-  base::ClusterId cluster_id;  // zero: belongs to none
+  base::ClusterId cluster_id;  // The id of the sender's cluster, or zero if it belongs to none.
   MemberState state = MemberState::fresh;
-  std::uint32_t expect = 0;  // 0: not stated
+  std::uint32_t expect = 0;  // The number of initial members that the sender expects, or 0 if none is configured.
   std::string token;
-  std::uint64_t set_hash = 0;  // prepared or founded with; 0: none
-  // member_hash of the set that it would found with, unless names that count from 0 decide that (rules 7 and 9); 0: no
-  // set yet
+  // The hash of the set of initial members that the sender has promised or bootstrapped with, or 0 if there is no such
+  // set.
+  std::uint64_t set_hash = 0;
+  // The member_hash() of the initial members that the sender would bootstrap with (bootstrap rules 7 and 9). It is 0 if
+  // the sender has no set yet, or if names that count from 0 already determine the set.
   std::uint64_t observed_hash = 0;
-  base::Term term;  // a member's, for people
+  base::Term term;  // The sender's Raft term, if it belongs to a cluster. It is only shown to operators.
   base::Index commit;
-  std::string advertise;              // "host:port"
-  std::vector<core::Member> members;  // of the cluster, from a member that knows them
-  ClusterFacts cluster;               // of a member
+  std::string advertise;  // The sender's advertised "host:port".
+  // The members of the sender's cluster. The list is empty if the sender does not know them.
+  std::vector<core::Member> members;
+  ClusterFacts cluster;  // Facts about the sender's cluster. They are sent only if `state` is `member`.
   bool operator==(const PeerInfo&) const = default;
 };
 
@@ -81,7 +91,8 @@ struct Commit {
   base::ClusterId cluster_id;
   bool operator==(const Commit&) const = default;
 };
-// Only the coordinator that prepared a set and has not committed it may take it back.
+// An Abort releases the receiver from its promise to a set of initial members. Only the coordinator that prepared the
+// set may send it, and only if it has not committed the set.
 struct Abort {
   base::NodeId sender;
   base::NodeId receiver;
@@ -89,11 +100,13 @@ struct Abort {
   std::uint64_t attempt = 0;
   bool operator==(const Abort&) const = default;
 };
-// A member is about to end, and tells what it knows of others that have: docs/decisions/0009. Answered by an Ack
-// that says whether the leader, if this is it, has nothing left to do before the sender may go.
+// A member sends Goodbye when it is about to stop, and includes the other members that it knows to have stopped
+// (docs/decisions/0009). The reply is an Ack. If the receiver is the leader, the Ack says whether the sender may stop
+// now.
 struct Goodbye {
   base::NodeId sender;
-  std::vector<core::Departure> departures;  // the sender's own first; at most configuration_members_max
+  // The members that have stopped or are stopping, with the sender first. There are at most configuration_members_max.
+  std::vector<core::Departure> departures;
   bool operator==(const Goodbye&) const = default;
 };
 using BootstrapRequest = std::variant<Hello, Prepare, Commit, Abort, Goodbye>;
@@ -102,21 +115,21 @@ struct HelloReply {
   PeerInfo info;
   bool operator==(const HelloReply&) const = default;
 };
-// To PREPARE, COMMIT and ABORT. `accepted` is sent only once what it promises is durable.
+// The reply to PREPARE, COMMIT and ABORT. A member sets `accepted` only after the requested change of state is durable.
 struct Ack {
-  base::NodeId node_id;  // who answers
+  base::NodeId node_id;  // The id of the member that replies.
   bool accepted = false;
   MemberState state = MemberState::fresh;
   std::uint64_t set_hash = 0;
   base::ClusterId cluster_id;
-  std::string reason;  // a sentence, when not accepted
+  std::string reason;  // A sentence that explains the refusal, if `accepted` is false.
   bool operator==(const Ack&) const = default;
 };
 using BootstrapReply = std::variant<HelloReply, Ack>;
 
 [[nodiscard]] std::string encode(const BootstrapRequest& request);
 [[nodiscard]] std::string encode(const BootstrapReply& reply);
-// malformed, limit_exceeded or unsupported_version.
+// Both decoders fail with `malformed`, `limit_exceeded` or `unsupported_version`.
 [[nodiscard]] base::Result<BootstrapRequest> decode_bootstrap_request(std::string_view bytes);
 [[nodiscard]] base::Result<BootstrapReply> decode_bootstrap_reply(std::string_view bytes);
 

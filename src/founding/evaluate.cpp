@@ -4,7 +4,8 @@
 #include "founding/founding_fsm.hpp"
 #include "founding/rivals.hpp"
 
-// What a complete round of HELLO answers means (rules 2 to 6). That depends on the durable state of this member.
+// This file decides what to do after a complete round of HELLO requests (bootstrap rules 2 to 6). The decision depends
+// on the answers and on this member's durable state.
 namespace whitewater::founding {
 
 namespace {
@@ -30,7 +31,8 @@ FoundingFsm::Round FoundingFsm::gather_round() const {
       round.waiting = info.name + " waits to be added to cluster " + base::to_hex(info.cluster_id) +
                       ", no member of which answers here; nothing is founded while that is so";
     } else if (!info.cluster_id.is_zero()) {
-      // Not every member of an outranked cluster knows that yet, so one that does is the better witness.
+      // One answer represents each cluster. Prefer an answer which says that another cluster takes precedence
+      // (`is_outranked`), because not every member may know that yet.
       const PeerInfo*& witness = round.clusters[info.cluster_id];
       if (witness == nullptr || info.cluster.is_outranked) witness = &info;
     } else if (!origin_in(info.token, options_.token)) {
@@ -49,7 +51,8 @@ FoundingFsm::Round FoundingFsm::gather_round() const {
   return round;
 }
 
-// Rule 10. An empty member that is no founder stands in nobody's way: it joins afterwards.
+// Records a mismatch in `round` if a peer holds different restored data than this member (bootstrap rule 10). A peer
+// without restored data is ignored unless it is an initial member, because it simply joins after the bootstrap.
 void FoundingFsm::compare_origins(Round& round, const FounderSet& founders) const {
   for (const auto& [id, info] : round.infos) {
     const auto origin = origin_in(info.token, options_.token);
@@ -62,8 +65,9 @@ void FoundingFsm::compare_origins(Round& round, const FounderSet& founders) cons
   }
 }
 
-// A cluster that has to go must not keep a new member from joining the one that stays. That applies to a stray member, to
-// a cluster that says that it is outranked, and to every cluster but the one that an operator has rebuilt last.
+// Removes from `round.clusters` every cluster that another one supersedes, so that it cannot keep this member from
+// joining the right one. That applies to a stray single member (see is_stray), to a cluster that reports
+// `is_outranked`, and to every cluster but the one that an operator has rebuilt last.
 void FoundingFsm::leave_out_replaced(Round& round) const {
   for (const auto& [id, witness] : round.clusters) {
     const auto replaces_it = [&](const auto& item) {
@@ -85,12 +89,14 @@ void FoundingFsm::leave_out_replaced(Round& round) const {
 }
 
 void FoundingFsm::remember_clusters(const Round& round) {
-  // Restored data is meant to replace a cluster, and so is a rebuilt cluster.
+  // Forget the clusters seen so far if this member holds restored data or sees a rebuilt cluster. Both are meant to
+  // replace an earlier cluster.
   const bool sees_rebuilt = round.clusters.size() == 1 && round.clusters.begin()->second->cluster.is_rebuilt;
   if (!options_.origin.empty() || sees_rebuilt) clusters_seen_.clear();
   for (const base::ClusterId id : round.given_up) clusters_seen_.erase(id);
-  // A cluster without data gives way by itself, and may be gone before it has told this member so. It is therefore forgotten
-  // once it is silent while another cluster answers. That other cluster still keeps this member from founding.
+  // A cluster without data yields to another cluster by itself, and may disappear before this member learns of that.
+  // Forget such a cluster once it is silent while another cluster answers. The answering cluster still keeps this
+  // member from bootstrapping.
   if (!round.clusters.empty()) {
     std::erase_if(clusters_seen_, [this](base::ClusterId id) { return !clusters_with_data_.contains(id); });
   }
@@ -101,7 +107,8 @@ void FoundingFsm::remember_clusters(const Round& round) {
   }
 }
 
-// Sorts the answers by name and finds names that clash. Names without a number clash only where they may found.
+// Groups the peers' answers by the ordinal in their names, and records conflicting names in `round.conflict`. A name
+// without an ordinal counts as a conflict only if that peer could be an initial member.
 void FoundingFsm::gather_ordinals(Round& round) const {
   std::set<std::string_view> names;
   for (const auto& [id, info] : round.infos) {
@@ -123,7 +130,7 @@ void FoundingFsm::gather_ordinals(Round& round) const {
   }
 }
 
-// Why no member answers under this name.
+// Returns a text that explains why no member answered under `name` in this round.
 std::string FoundingFsm::describe_silence(const std::string& name) const {
   std::string why = book_.absence;
   for (const auto& [address, target] : book_.targets()) {
@@ -138,7 +145,7 @@ std::string FoundingFsm::describe_silence(const std::string& name) const {
   return why;
 }
 
-// All members whose names have this member's stem.
+// Returns this member and all answering peers whose names differ from its name only in the ordinal, sorted by ordinal.
 FounderSet FoundingFsm::observed_set(const Round& round) const {
   FounderSet set;
   set.token = own_token();
@@ -186,7 +193,8 @@ void FoundingFsm::evaluate(base::Instant now) {
   remember_clusters(round);
   waiting_ = round.waiting;
   forget_heard(now, round);
-  if (!proposal.obstacle.empty() || !round.conflict.empty()) settling_ = {};  // the next complete round is a first one
+  // If the set of initial members is incomplete or in conflict, the wait for a stable set starts over.
+  if (!proposal.obstacle.empty() || !round.conflict.empty()) settling_ = {};
   const bool is_told = is_inferring() || (proposal.obstacle.empty() && proposal.basis != Basis::count);
   observed_hash_ = is_told && meta_.state == MemberState::fresh ? member_hash(proposal.set) : 0;
   if (meta_.state == MemberState::fresh) {
@@ -196,7 +204,8 @@ void FoundingFsm::evaluate(base::Instant now) {
   } else {
     evaluate_follower(now, round, std::move(proposal));
   }
-  // Start the round that can settle the set as soon as it may come. If it decides nothing, the pauses grow as usual.
+  // Schedule the next round for the earliest time at which the set of initial members can count as stable. If that
+  // round decides nothing, the usual backoff applies again.
   const auto settled_at = settling_since_ + settle_time();
   if (!settling_.empty() && round_started_ < settled_at)
     next_round_ = std::min(next_round_, std::max(now + base::milliseconds(1), settled_at));
@@ -266,8 +275,9 @@ void FoundingFsm::evaluate_counted(base::Instant now, const Round& round, Propos
   report_coordinator(round, coordinator, "all " + count + " founders", {});
 }
 
-// A single founder has no other one to agree with, so one round is enough. But the operator must have asked for it, and
-// every known peer must answer: a silent one may be a member of a cluster.
+// Decides whether to bootstrap a cluster of one. A single round of HELLO requests is enough, because no other member
+// has to agree. However, the operator must have requested a cluster of one. Every known peer must also answer, because
+// a silent peer may belong to a cluster.
 void FoundingFsm::evaluate_single(base::Instant now) {
   if (!options_.single) {
     return set_status(BootstrapPhase::refused,
@@ -280,7 +290,8 @@ void FoundingFsm::evaluate_single(base::Instant now) {
       return set_status(BootstrapPhase::looking, listed.obstacle, listed.next_step);
     }
   }
-  // A list of peers names the single founder. Of the pods of a StatefulSet it is the first.
+  // With a list of peers, the list determines which member bootstraps alone. In a StatefulSet, only the pod with the
+  // first ordinal may do so.
   if (!book_.is_list && ordinal_.value_or(first_ordinal()) != first_ordinal()) {
     const auto first = std::string(discovery::stem_of(options_.name)) + "-" + std::to_string(first_ordinal());
     return set_status(BootstrapPhase::looking,
@@ -306,25 +317,29 @@ void FoundingFsm::evaluate_single(base::Instant now) {
   commit_own();
 }
 
-// For a coordinator that has prepared a set and not committed it. No founder has committed it either, because the
-// coordinator is always the first.
+// Evaluates a round of HELLO answers on a coordinator that has prepared a set of initial members but has not committed
+// it. No other member can have committed the set, because the coordinator always commits first.
 void FoundingFsm::evaluate_coordinator(base::Instant now, const Round& round, Proposal proposal) {
-  // A member of the set's cluster answers, so this disk is an older copy: with the newer one the set was committed.
+  // If the prepared set's cluster already answers, this coordinator runs on an older copy of its disk. It had committed
+  // the set on the newer copy, so it commits again.
   if (round.clusters.contains(cluster_id_of(prepared_))) return commit_own();
   if (maybe_join(round)) return;
   if (options_.join_only) return drop_preparation("this member only joins a cluster that exists");
   if (prepared_.token != own_token() || !has_right_size(prepared_)) {
     return drop_preparation("the expected number of founders or the token was changed since the set was prepared");
   }
-  // Others may have come or gone for good since.
+  // Check whether the prepared set is still right, because members may have appeared or permanently left since it was
+  // prepared.
   if (proposal.obstacle.empty() && round.conflict.empty()) {
-    // Compare the addresses too: if all founders were restarted, none is reached at its old one.
+    // set_hash() covers the addresses too. That matters because a restart of all initial members may have changed every
+    // address.
     const bool is_changed = set_hash(proposal.set) != meta_.set_hash;
     if (has_settled(now, std::move(proposal.set), proposal.basis) && is_changed) {
       return drop_preparation("the founders are not those of the prepared set any more, or not at its addresses");
     }
   }
-  // Among names without a number, a silent peer keeps this member from taking back a set that cannot be completed.
+  // If the names have no ordinals, a silent peer keeps this coordinator from aborting a set that can never be
+  // completed. Report that peer, with advice for the operator.
   if (!ordinal_ && proposal.basis == Basis::seen && !proposal.next_step.empty()) {
     return set_status(BootstrapPhase::preparing, "waiting for the founders' promises; " + proposal.obstacle,
                       proposal.next_step);
@@ -338,8 +353,8 @@ void FoundingFsm::evaluate_follower(base::Instant now, const Round& round, Propo
   if (round.clusters.contains(cluster)) return commit_own();
   const auto& coordinator = prepared_.founders.front();
   if (const auto it = round.infos.find(coordinator.node_id); it != round.infos.end()) {
-    // The coordinator commits first. If it is neither bound to this set nor a member of its cluster, it never committed
-    // the set, and never will.
+    // The coordinator always commits first, and here it is not a member of the set's cluster. If it no longer holds the
+    // prepared set either, it has not committed the set and never will.
     const bool is_bound = it->second.state == MemberState::prepared && it->second.set_hash == meta_.set_hash;
     if (!is_bound) return drop_preparation("the coordinator took its set of founders back");
     return set_status(BootstrapPhase::preparing,
@@ -347,8 +362,8 @@ void FoundingFsm::evaluate_follower(base::Instant now, const Round& round, Propo
   }
   const bool is_complete = proposal.obstacle.empty() && round.conflict.empty() && has_right_size(prepared_);
   if (is_complete) {
-    // All founders answer, none is a member of this set's cluster, and the coordinator's name answers with another
-    // disk.
+    // All initial members answer and none belongs to the promised set's cluster, but the coordinator's name answers
+    // with a new node id. The coordinator has lost its disk, so drop the promise once a later round confirms this.
     if (has_settled(now, std::move(proposal.set), proposal.basis))
       return drop_preparation("the coordinator's disk is gone and nobody is a member");
     return set_status(BootstrapPhase::preparing, "the coordinator answers with another disk; asking once more");

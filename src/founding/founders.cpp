@@ -17,7 +17,8 @@ using base::Errc;
 namespace {
 
 constexpr std::uint8_t founder_set_version = 1;
-// In the year 2001. A smaller number is a count of attempts, by an earlier version.
+// This Unix time lies in the year 2001. A smaller value in FounderSet::attempt is not a time, but an attempt counter
+// that an earlier version wrote.
 constexpr std::uint32_t founding_time_min = 1'000'000'000;
 
 void put_text(std::string& out, std::string_view text) {

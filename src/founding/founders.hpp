@@ -1,6 +1,6 @@
-// FounderSet: the members that found a cluster together, and the two numbers that follow from it. Every founder derives
-// the same cluster id and the same first log entry from the same set, so that committing it twice changes nothing
-// (docs/decisions/0005). Pure values. Does not decide whether to found.
+// A FounderSet lists the initial members ("founders") that bootstrap a cluster together. Every initial member derives
+// the same cluster id and the same first log entry from the same set, so committing a set twice changes nothing
+// (docs/decisions/0005). This header holds only values and pure functions, and does not decide whether to bootstrap.
 #pragma once
 
 #include <cstdint>
@@ -19,61 +19,73 @@ namespace whitewater::founding {
 inline constexpr std::size_t founders_max = core::configuration_members_max;
 using discovery::token_bytes_max;
 inline constexpr std::size_t advertise_bytes_max =
-    core::member_name_bytes_max;  // host:port, as the configuration holds it
+    core::member_name_bytes_max;  // The Raft configuration stores "host:port" as the name.
 
 struct Founder {
-  std::string name;  // "whitewater-0", or what its machine is called
+  std::string name;  // The member's name, such as "whitewater-0" or the machine's host name.
   base::NodeId node_id;
-  std::string advertise;  // "host:port"; becomes core::Member::name, resolved on every dial
+  // The member's advertised "host:port". It becomes core::Member::name, and is resolved again for every connection
+  // attempt.
+  std::string advertise;
   bool operator==(const Founder&) const = default;
 };
 
-// Founders are in the order of their names (is_name_before); the first one coordinates.
+// The initial members of a cluster, sorted by name (see is_name_before). The first member coordinates the bootstrap.
 struct FounderSet {
   std::string token;
-  // The coordinator's incarnation (upper 32 bits), and when it prepared the set in seconds since 1970, or a second more
-  // than its attempt before. Earlier versions count from 1 instead. Not hashed.
+  // A number that orders the coordinator's bootstrap attempts. No hash of the set includes it. The upper 32 bits hold
+  // the coordinator's incarnation. The lower 32 bits hold the Unix time in seconds at which it prepared the set, and
+  // are at least one more than in its previous attempt. Earlier versions count from 1 there instead.
   std::uint64_t attempt = 0;
   std::vector<Founder> founders;
   bool operator==(const FounderSet&) const = default;
 
   [[nodiscard]] bool empty() const { return founders.empty(); }
   [[nodiscard]] const Founder* find(base::NodeId id) const;
-  [[nodiscard]] base::NodeId coordinator() const;  // zero for an empty set
+  // Returns the id of the first member, which coordinates the bootstrap, or zero if the set is empty.
+  [[nodiscard]] base::NodeId coordinator() const;
 };
 
-// The token under which a member founds. That of restored data names its origin, so members with different data never
-// agree, whatever their versions. Without an origin it is `token` itself.
+// Returns the token that a member uses during the bootstrap. If the member holds restored data, the result includes
+// `origin`, the hash of that data. Members with different data therefore never agree, whatever their versions. If
+// `origin` is empty, the result is `token` itself.
 [[nodiscard]] std::string founding_token(const std::string& token, const std::string& origin);
-// The origin in a founding token that was made from `token`, which may be empty. Nothing for any other text.
+// Reverses founding_token(): returns the origin (the hash of restored data) that was combined with `token` to give
+// `founding`. The origin is empty if there is no restored data. Returns nullopt if `founding` was not derived from
+// `token`.
 [[nodiscard]] std::optional<std::string> origin_in(std::string_view founding, const std::string& token);
 
-// When the set was prepared, in seconds since 1970, equal for all founders; 0: by an earlier version, which does not
-// say.
+// Returns the Unix time in seconds at which the set was prepared, which is the same on all initial members. Returns 0
+// if an earlier version prepared the set, because those versions record no time.
 [[nodiscard]] std::uint32_t founding_time(const FounderSet& set);
-// First 64 bits (big-endian, never 0) of SHA-256 over token and every founder's name, id and address.
+// Returns the first 64 bits (big-endian, never 0) of the SHA-256 of the token and of every initial member's name, id
+// and address.
 [[nodiscard]] std::uint64_t set_hash(const FounderSet& set);
-// The same over the token and every name and id, whatever their order. Members compare this hash, because they may know
-// each other's addresses in different forms.
+// Returns a hash like set_hash(), but only of the token and the members' names and ids, regardless of their order.
+// Members compare this hash, because they may know each other's addresses in different forms.
 [[nodiscard]] std::uint64_t member_hash(const FounderSet& set);
-// First 64 bits (big-endian, never 0) of SHA-256(length of token ‖ token ‖ node ids sorted, 8 bytes big-endian each).
+// Returns the id of the cluster that `set` bootstraps. The id is the first 64 bits (big-endian, never 0) of
+// SHA-256(length of token ‖ token ‖ sorted node ids, 8 bytes big-endian each).
 [[nodiscard]] base::ClusterId cluster_id_of(const FounderSet& set);
-// The payload of entry 1: every founder is a voter.
+// Returns the Raft configuration for log entry 1, in which every initial member is a voter.
 [[nodiscard]] core::Configuration configuration_of(const FounderSet& set);
-// Same names and node ids in the same order; addresses and attempt may differ.
+// Returns true if both sets have the same names and node ids in the same order. Their addresses and `attempt` may
+// differ.
 [[nodiscard]] bool has_same_members(const FounderSet& a, const FounderSet& b);
-// By stem, then by number: whitewater-2 stands before whitewater-10.
+// Orders names by the part before the ordinal, and then numerically by ordinal, so whitewater-2 comes before
+// whitewater-10.
 [[nodiscard]] bool is_name_before(std::string_view a, std::string_view b);
-// The names are <stem>-first, <stem>-(first + 1) and so on.
+// Returns true if the names in `set` share one prefix and have the consecutive ordinals `first`, `first` + 1 and so on.
 [[nodiscard]] bool counts_from(const FounderSet& set, std::uint32_t first);
-// Empty text when the set is one: names distinct and in order, node ids distinct and non-zero, addresses valid.
-// Otherwise the reason. Which names may found is for the BootstrapFsm to say.
+// Returns an empty string if the set is valid, and otherwise the reason why it is not. A valid set has distinct and
+// sorted names, distinct and non-zero node ids, and valid addresses. FoundingFsm separately decides which names may
+// bootstrap a cluster.
 [[nodiscard]] std::string refusal_of(const FounderSet& set);
 
-// For the meta record and for PREPARE; bounded by `founder_set_bytes_max`.
+// The size limit of an encoded FounderSet, which is stored in the meta record and sent in PREPARE.
 inline constexpr std::size_t founder_set_bytes_max = 48UL << 10;
 [[nodiscard]] std::string encode(const FounderSet& set);
-// malformed, limit_exceeded or unsupported_version.
+// Decodes the result of encode(). Fails with `malformed`, `limit_exceeded` or `unsupported_version`.
 [[nodiscard]] base::Result<FounderSet> decode_founder_set(std::string_view bytes);
 
 }  // namespace whitewater::founding

@@ -4,7 +4,8 @@
 
 #include "base/assert.hpp"
 
-// Inputs and rounds of HELLO. What the answers mean is in evaluate.cpp and infer.cpp, the two phases in phases.cpp.
+// This file handles the inputs of FoundingFsm and runs the rounds of HELLO requests. evaluate.cpp and infer.cpp
+// interpret the answers, and phases.cpp implements the two-phase commit.
 namespace whitewater::founding {
 
 FoundingFsm::FoundingFsm(BootstrapOptions options, BootstrapMeta meta, base::Instant now, PeerBook& book,
@@ -27,14 +28,15 @@ FoundingFsm::FoundingFsm(BootstrapOptions options, BootstrapMeta meta, base::Ins
       break;
     case MemberState::prepared:
       set_status(BootstrapPhase::preparing, "found its own promise to a set of founders; looking for them");
-      start_drives(now);  // a coordinator asks for every promise again, because it does not store the answers
+      // A restarted coordinator sends every PREPARE again, because it does not store the promises that it has received.
+      start_drives(now);
       break;
     case MemberState::member:
       set_status(prepared_.empty() ? BootstrapPhase::joined : BootstrapPhase::founded,
                  "belongs to cluster " + base::to_hex(meta_.cluster_id));
       break;
     case MemberState::removed:
-      // Clients are told this reason too. What an operator can do is doctor's next step.
+      // This message gives no advice for operators, because clients see it too. `doctor` supplies that advice.
       set_status(BootstrapPhase::refused, "this member was removed from cluster " + base::to_hex(meta_.cluster_id) +
                                               " and serves nobody; use another member");
       break;
@@ -85,7 +87,8 @@ void FoundingFsm::on_tick(base::Instant now) {
 }
 
 void FoundingFsm::on_new_peer(base::Instant now) {
-  // A list with one entry is the operator's word that a cluster of one is meant. The number in a peers file is not.
+  // A list of peers with a single entry counts as the operator's confirmation that a cluster of one is intended. An
+  // "expect" of 1 in a peers file does not.
   if (book_.is_list && book_.states_one && given_expect_ == 0 && may_change_terms()) {
     options_.expect = 1;
     options_.single = true;
@@ -94,7 +97,8 @@ void FoundingFsm::on_new_peer(base::Instant now) {
   next_round_ = std::min(next_round_, std::max(now, round_started_ + options_.poll_min));
 }
 
-// A founder that has promised a set to another member keeps the count and the token that it was promised under.
+// Returns true if the number of initial members and the token may change now. A member that has given its promise to a
+// coordinator keeps the number and the token under which it promised.
 bool FoundingFsm::may_change_terms() const {
   const bool is_bound = meta_.state == MemberState::prepared && !is_coordinator();
   return is_bootstrapping() && !is_bound && !persisting_;
@@ -117,7 +121,8 @@ bool FoundingFsm::on_replicas(base::Instant now, discovery::Replicas replicas) {
   }
   if (given_expect_ == 0) return on_expect_stated(now, replicas.count);
   if (!follow_given_expect()) {
-    if (is_first) next_round_ = std::min(next_round_, now);  // a single founder may have waited for it
+    // A member that is to bootstrap alone may have been waiting for the replica count, so start the next round now.
+    if (is_first) next_round_ = std::min(next_round_, now);
     on_tick(now);
     return false;
   }
@@ -134,7 +139,8 @@ bool FoundingFsm::on_expect_given(base::Instant now, std::uint32_t expect, bool 
   return true;
 }
 
-// False: nothing changes, or not yet.
+// Sets the number of initial members to the configured number, or to the StatefulSet's replica count if that is larger.
+// Returns false if the number stays the same or may not be changed yet.
 bool FoundingFsm::follow_given_expect() {
   if (given_expect_ == 0 || !may_change_terms()) return false;
   const auto expect = replicas_ <= founders_max ? std::max(given_expect_, replicas_) : given_expect_;
@@ -153,8 +159,8 @@ void FoundingFsm::on_restore_waived(base::Instant now) {
   if (may_change_terms()) search_anew(now, "this member waits for no restore any more; asking all again");
 }
 
-// Answers that were given under another count or token prove nothing, so all members are asked again. The promises to a
-// coordinator stay until its next round takes the set back.
+// Discards all HELLO answers and starts a new round, because answers given under a different member count or token
+// prove nothing. A coordinator keeps the promises that it has collected until its next round aborts the set.
 void FoundingFsm::search_anew(base::Instant now, std::string reason) {
   pending_.clear();
   answers_.clear();
@@ -193,7 +199,8 @@ void FoundingFsm::expire_exchanges(base::Instant now) {
 
 bool FoundingFsm::on_reply(base::Instant now, std::uint64_t exchange_id, const BootstrapReply& reply) {
   const auto it = pending_.find(exchange_id);
-  if (it == pending_.end()) return false;  // too late, or from before a change of our own state
+  // Ignore a reply that arrives after its timeout, or whose request predates a change of this member's state.
+  if (it == pending_.end()) return false;
   const auto* hello = std::get_if<HelloReply>(&reply);
   const auto pending = it->second;
   if ((pending.kind == Pending::Kind::hello) != (hello != nullptr)) {

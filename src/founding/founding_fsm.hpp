@@ -1,7 +1,10 @@
-// FoundingFsm: how empty members become one cluster, once, by unanimity. Time, answers, requests and "that is durable
-// now" come in; actions go to the outbox. Its work is over when this member belongs to a cluster: the coordinator then
-// only tells the other founders, and late requests get their answers. The rules, which comments here name by number,
-// and their reasons are in docs/decisions/0005. Pure; owned by BootstrapFsm (cluster/bootstrap_fsm.hpp).
+// FoundingFsm is the state machine of the bootstrap, in which empty members unanimously form one cluster, exactly once.
+// Its inputs are the time, replies, requests and completed writes. It does no I/O and puts its actions into an outbox.
+// Once this member belongs to a cluster, the machine only answers late requests and, on the coordinator, sends COMMIT
+// to the other initial members.
+//
+// docs/decisions/0005 explains the bootstrap rules, which comments cite by number. BootstrapFsm
+// (cluster/bootstrap_fsm.hpp) owns this class.
 #pragma once
 
 #include <cstdint>
@@ -19,24 +22,28 @@ namespace whitewater::founding {
 
 class FoundingFsm {
  public:
-  // `options` passed refusal_of; `meta` is what the disk holds. `book` and `outbox` outlive it.
+  // `options` must be valid according to refusal_of(). `meta` is the state that was read from disk. `book` and `outbox`
+  // must outlive this object.
   FoundingFsm(BootstrapOptions options, BootstrapMeta meta, base::Instant now, PeerBook& book, BootstrapOutbox& outbox);
 
   void on_tick(base::Instant now);
-  // Discovery answered for the first time, or knows a new peer: do not wait for the back-off.
+  // Call this when discovery has answered for the first time or has found a new peer. It resets the backoff, so the
+  // next round of HELLO requests starts soon.
   void on_new_peer(base::Instant now);
-  // These three return false for an exchange that is not this machine's.
+  // The next three functions return false if `exchange_id` is not a pending request of this state machine.
   bool on_reply(base::Instant now, std::uint64_t exchange_id, const BootstrapReply& reply);
   bool on_exchange_failed(base::Instant now, std::uint64_t exchange_id, std::string reason);
   bool on_reached_itself(base::Instant now, std::uint64_t exchange_id);
-  // A peer said HELLO.
+  // Handles a HELLO request from a peer.
   void on_hello(base::Instant now, const PeerInfo& sender);
-  // A peer that can be dialled there has contacted this member: the next round comes sooner.
+  // Brings the next round of HELLO requests forward, because the peer that advertises `address` has contacted this
+  // member.
   void hasten(base::Instant now, const base::HostPort& address);
-  // PREPARE, COMMIT or ABORT; the answer is a SendReply with the same id, at once or after a Persist.
+  // Handles a PREPARE, COMMIT or ABORT request. The reply is a SendReply action with the same id, which is emitted
+  // either at once or after a Persist has completed.
   void on_request(base::Instant now, std::uint64_t request_id, const BootstrapRequest& request);
   void on_persisted(base::Instant now, std::uint64_t persist_id);
-  // See BootstrapFsm for the following six.
+  // BootstrapFsm forwards to the next six functions and documents them.
   bool on_expect_stated(base::Instant now, std::uint32_t expect);
   bool on_replicas(base::Instant now, discovery::Replicas replicas);
   bool on_expect_given(base::Instant now, std::uint32_t expect, bool single);
@@ -50,64 +57,73 @@ class FoundingFsm {
   [[nodiscard]] const BootstrapMeta& meta() const { return meta_; }
   [[nodiscard]] const BootstrapOptions& options() const { return options_; }
   [[nodiscard]] bool is_bootstrapping() const;
-  // What this member says of itself in HELLO. A member of a cluster adds to it (RollCallFsm).
+  // Returns the state that this member reports in HELLO. After the bootstrap, RollCallFsm adds information about the
+  // cluster to it.
   [[nodiscard]] PeerInfo own_info() const;
-  // The members of this member's cluster, as they were when it founded or joined it.
+  // Returns the members that the cluster had when this member bootstrapped or joined it.
   [[nodiscard]] std::vector<core::Member> first_members() const;
   [[nodiscard]] bool has_founded() const { return meta_.state == MemberState::member && !prepared_.empty(); }
-  // A member that has nothing left to tell the other founders.
+  // Returns true if this member belongs to a cluster and has no COMMIT left to send to the other initial members.
   [[nodiscard]] bool is_settled() const;
 
-  // Asserts what must hold between any two inputs.
+  // Asserts the invariants that must hold between any two inputs.
   void check_basic() const;
 
  private:
-  // One exchange under way.
+  // An outgoing request that is waiting for its reply.
   struct Pending {
     enum class Kind : std::uint8_t { hello, prepare, commit, abort } kind = Kind::hello;
     base::HostPort address;
-    base::NodeId node;  // of prepare, commit, abort
+    base::NodeId node;  // The intended receiver of a PREPARE, COMMIT or ABORT.
     base::Instant deadline;
   };
-  // What one address said in the current round.
+  // The result of the HELLO request to one address in the current round.
   struct Answer {
     bool is_pending = false;
-    bool is_self = false;  // this very member answers there
+    bool is_self = false;  // True if the address turned out to lead to this member itself.
     std::optional<PeerInfo> info;
     std::string failure;
   };
-  // The round's answers by node id, once it is complete.
+  // A summary of the answers from one complete round of HELLO requests.
   struct Round {
-    std::map<base::NodeId, PeerInfo> infos;               // without this member
-    std::map<base::ClusterId, const PeerInfo*> clusters;  // one witness each
-    std::set<base::ClusterId> given_up;                   // clusters that have answered, and that another one replaces
-    std::map<std::uint32_t, std::vector<const PeerInfo*>> ordinals;  // the others of this member's stem
-    std::string waiting;             // a joiner waits to be added to its cluster, which may exist or be gone
-    std::string conflict;            // two nodes under one ordinal, other stems
-    std::string conflict_step;       // how to resolve it, where the general advice does not fit
-    std::string mismatch;            // expect or token differ
-    bool may_mismatch_pass = false;  // the other member may not have read its StatefulSet's number yet
+    std::map<base::NodeId, PeerInfo> infos;  // The answer of each peer, excluding this member.
+    // One representative answer for each existing cluster that has answered.
+    std::map<base::ClusterId, const PeerInfo*> clusters;
+    std::set<base::ClusterId> given_up;  // The clusters that have answered but are superseded by another cluster.
+    // The answers of the peers whose names differ from this member's name only in the ordinal, keyed by that ordinal.
+    std::map<std::uint32_t, std::vector<const PeerInfo*>> ordinals;
+    // A status message, set if a peer is waiting to be added to a cluster that may or may not still exist.
+    std::string waiting;
+    // A status message, set if two nodes have the same name, or if names have different prefixes before their ordinals.
+    std::string conflict;
+    std::string conflict_step;  // Advice on how to resolve `conflict`. It is empty if the general advice applies.
+    std::string mismatch;       // A status message, set if a peer has a different member count, token or restored data.
+    // True if `mismatch` may resolve by itself, for example because the peer has not read its StatefulSet's replica
+    // count yet.
+    bool may_mismatch_pass = false;
   };
-  // How it is known that a set holds all founders.
+  // The evidence from which a member concludes that a set contains all initial members.
   enum class Basis : std::uint8_t {
-    count,   // the names count from 0
-    stated,  // by a list, or by the first ordinal of the StatefulSet
-    seen,    // no other member is known: takes longer to settle
+    count,   // The number of members is known, and their names count from 0.
+    stated,  // A list of peers or the StatefulSet's first ordinal determines the members.
+    // The set holds all members that were seen. It must therefore stay unchanged for longer before the bootstrap.
+    seen,
   };
-  // The set that this member would found with, after one round.
+  // The initial members that this member would bootstrap with, based on one round of HELLO answers.
   struct Proposal {
     FounderSet set;
-    std::string obstacle;  // why it does not found with this set; empty: it would
+    // The reason why this member cannot bootstrap with `set`. It is empty if nothing prevents that.
+    std::string obstacle;
     std::string next_step;
     Basis basis = Basis::count;
-    bool is_for_person = false;  // the obstacle does not pass by itself: a person has to act
+    bool is_for_person = false;  // True if `obstacle` will not resolve by itself, so an operator has to act.
   };
-  // A cluster whose member contacted this one.
+  // A record that a member of an existing cluster has contacted this member.
   struct Heard {
     std::string who;
-    base::Instant at;  // the last time
+    base::Instant at;  // The time of the most recent contact.
   };
-  // What to do to each founder while a set is prepared (PREPARE) or just committed (COMMIT).
+  // The coordinator's retry state for sending PREPARE, or later COMMIT, to one other initial member.
   struct Drive {
     base::Backoff backoff;
     base::Instant retry_at;
@@ -116,17 +132,18 @@ class FoundingFsm {
     std::uint32_t attempts = 0;
     std::string failure;
   };
-  // What the Persist under way is for.
+  // The write of BootstrapMeta that is in progress, and what to do once it is durable.
   struct PendingPersist {
     std::uint64_t id = 0;
     BootstrapMeta meta;
-    std::optional<std::uint64_t> request_id;  // answer it with `accepted` afterwards
-    std::optional<FounderSet> aborts;         // tell its founders afterwards
-    std::vector<core::Member> members;        // for Join
-    std::string reason;                       // why a set was dropped
+    std::optional<std::uint64_t> request_id;  // The incoming request to answer with `accepted` after the write.
+    std::optional<FounderSet> aborts;         // The set whose members are sent ABORT after the write.
+    // The cluster's members, which are passed on in the Join action after the write.
+    std::vector<core::Member> members;
+    std::string reason;  // The reason why the promised set is dropped, if this write drops one.
   };
 
-  // founding_fsm.cpp: inputs and rounds
+  // These functions handle the inputs and run the rounds of HELLO requests (founding_fsm.cpp).
   [[nodiscard]] bool is_coordinator() const;
   [[nodiscard]] bool is_inferring() const { return options_.expect == 0; }
   [[nodiscard]] std::string own_token() const { return founding_token(options_.token, options_.origin); }
@@ -141,7 +158,7 @@ class FoundingFsm {
   void maybe_start_round(base::Instant now);
   void maybe_end_round(base::Instant now);
 
-  // evaluate.cpp: what a round's answers mean
+  // These functions decide what to do with the answers from a round of HELLO requests (evaluate.cpp).
   [[nodiscard]] Round gather_round() const;
   void compare_origins(Round& round, const FounderSet& founders) const;
   void leave_out_replaced(Round& round) const;
@@ -159,7 +176,7 @@ class FoundingFsm {
   [[nodiscard]] base::Duration settle_time() const;
   [[nodiscard]] std::string describe_settle_time() const;
 
-  // names.cpp: which names found with a count
+  // These functions choose the initial members by name when their number is known (names.cpp).
   [[nodiscard]] Proposal propose(const Round& round) const;
   [[nodiscard]] Proposal propose_names(const Round& round, const std::vector<std::string>& names) const;
   [[nodiscard]] Proposal propose_listed() const;
@@ -167,10 +184,10 @@ class FoundingFsm {
   [[nodiscard]] std::optional<Proposal> propose_from_one(const Round& round) const;
   [[nodiscard]] std::uint32_t first_ordinal() const;
   [[nodiscard]] Basis basis_of(const FounderSet& set) const;
-  // A member answers there in the current round, which may be this one itself.
+  // Returns true if a member has answered at `address` in the current round. That member may be this member itself.
   [[nodiscard]] bool has_answered(const base::HostPort& address) const;
 
-  // advice.cpp: what a person can do
+  // These functions build the advice for the operator while the bootstrap is waiting (advice.cpp).
   [[nodiscard]] std::string step_for_silent(const std::vector<std::string>& names) const;
   [[nodiscard]] std::string step_for_first(const Round& round, const std::string& first) const;
   [[nodiscard]] static std::string step_for_address(const std::string& name, const std::string& advertise);
@@ -180,19 +197,21 @@ class FoundingFsm {
                           const std::string& remark);
   [[nodiscard]] std::string step_for_count(const Round& round) const;
 
-  // infer.cpp: founding without a count, and what each founder has to see itself
+  // These functions bootstrap without a configured member count, and check that every initial member sees the same set
+  // (infer.cpp).
   void evaluate_inferred(base::Instant now, const Round& round, Proposal proposal);
   [[nodiscard]] std::string obstacle_to_inferring(const Round& round) const;
   [[nodiscard]] std::string describe_disagreement(const Round& round, const FounderSet& set) const;
   [[nodiscard]] std::string refusal_of_unseen(const FounderSet& set) const;
 
-  // heard.cpp: members of a cluster that contact this one before it has joined any
+  // These functions track members of existing clusters that contact this member before it has joined a cluster
+  // (heard.cpp).
   void hear_member(base::Instant now, base::ClusterId cluster_id, const std::string& name,
                    const std::string& advertise);
   [[nodiscard]] std::string describe_heard() const;
   void forget_heard(base::Instant now, const Round& round);
 
-  // phases.cpp: the two phases, both sides
+  // These functions implement the two-phase commit, for the coordinator and for the other initial members (phases.cpp).
   void prepare_own(base::Instant now, FounderSet set);
   void drive_founders(base::Instant now);
   void on_ack(base::Instant now, const Pending& pending, const Ack& ack);
@@ -214,14 +233,20 @@ class FoundingFsm {
   void send(base::Instant now, Pending pending, BootstrapRequest request);
   void set_status(BootstrapPhase phase, std::string reason, std::string next_step = {});
 
-  BootstrapOptions options_;                   // `expect` is the number in force
-  std::uint32_t given_expect_;                 // by the options; 0: it is inferred, or follows on_expect_stated
-  std::uint32_t replicas_ = 0;                 // of the StatefulSet, once it was heard
-  std::optional<std::uint32_t> stated_first_;  // by the options or the StatefulSet
+  // The options. Their `expect` is updated to the number of initial members that is currently in effect.
+  BootstrapOptions options_;
+  // The number of initial members that the operator has configured. If it is 0, the number is inferred or comes from
+  // on_expect_stated().
+  std::uint32_t given_expect_;
+  std::uint32_t replicas_ = 0;  // The StatefulSet's replica count, or 0 until it is known.
+  // The ordinal of the first initial member, if the options or the StatefulSet specify it.
+  std::optional<std::uint32_t> stated_first_;
   base::Instant started_;
   std::optional<std::uint32_t> ordinal_;
   BootstrapMeta meta_;
-  FounderSet prepared_;  // decoded from meta_; empty unless prepared or a member that founded
+  // The initial members, decoded from `meta_`. The set is empty unless this member has promised it or bootstrapped with
+  // it.
+  FounderSet prepared_;
   BootstrapStatus status_;
   PeerBook& book_;
   BootstrapOutbox& outbox_;
@@ -232,22 +257,30 @@ class FoundingFsm {
   bool is_round_open_ = false;
   base::Instant round_started_;
   base::Instant next_round_;
-  base::Backoff poll_;         // without jitter, because this FSM draws nothing at random
-  base::Instant hastened_at_;  // when a contact last brought the next round forward
-  std::string last_picture_;   // what the last round looked like, to poll faster after a change
+  // The backoff between rounds of HELLO requests. It has no jitter, because this state machine uses no randomness.
+  base::Backoff poll_;
+  base::Instant hastened_at_;  // The last time that a contact from a peer brought the next round forward.
+  // A text summary of the previous round. If the next summary differs, the polling backoff is reset.
+  std::string last_picture_;
 
-  FounderSet settling_;  // the set of the last complete round; empty when it was not complete
+  // The initial members seen in the last round, which must stay the same until the bootstrap. The set is empty if that
+  // round did not yield a complete set.
+  FounderSet settling_;
   base::Instant settling_since_;
   std::uint32_t settling_rounds_ = 0;
   Basis settling_basis_ = Basis::count;
-  std::uint64_t observed_hash_ = 0;  // of the last round, while nothing is promised and names do not decide alone
+  // The member_hash() of the set proposed in the last round, which is sent in HELLO. It is 0 if this member has
+  // promised a set, or if the names alone determine the set.
+  std::uint64_t observed_hash_ = 0;
   std::set<base::ClusterId> clusters_seen_;
-  std::set<base::ClusterId> clusters_with_data_;  // a member of each has reported data, or is too old to report it
-  std::string waiting_;                           // of the last complete round
+  // The clusters in which some member has reported data, or runs a version that is too old to report it.
+  std::set<base::ClusterId> clusters_with_data_;
+  std::string waiting_;  // The value of Round::waiting from the last complete round.
   std::uint32_t attempts_ = 0;
   std::map<base::NodeId, Drive> drives_;
   std::optional<PendingPersist> persisting_;
-  std::vector<core::Member> joined_;  // of the cluster that was joined, as the member that answered knows them
+  // The members of the cluster that this member has joined, as reported by the peer that answered.
+  std::vector<core::Member> joined_;
 };
 
 }  // namespace whitewater::founding

@@ -3,14 +3,14 @@
 #include "base/assert.hpp"
 #include "founding/founding_fsm.hpp"
 
-// Members of a cluster that contact this member before it belongs to one. There is a cluster then, so this member
-// founds none.
+// This file tracks members of existing clusters that contact this member before it belongs to a cluster. Such a contact
+// shows that a cluster exists, so this member must not bootstrap a new one.
 namespace whitewater::founding {
 
 namespace {
 
 constexpr base::Duration hasten_pause = base::seconds(1);
-constexpr std::size_t clusters_max = 8;  // that are remembered
+constexpr std::size_t clusters_max = 8;  // The maximum number of clusters whose contacts this member remembers.
 
 }  // namespace
 
@@ -29,8 +29,8 @@ void FoundingFsm::on_member_heard(base::Instant now, base::ClusterId cluster_id,
   }
 }
 
-// A peer that dials this member can probably be dialled by now, so the next round comes sooner. At most once a second,
-// because connections may work in one direction only.
+// Brings the next round of HELLO requests forward, because a peer that has connected to this member is probably
+// reachable by now. This happens at most once a second, because connections may work in one direction only.
 void FoundingFsm::hasten(base::Instant now, const base::HostPort& address) {
   const auto known = answers_.find(address);
   const bool answers_already = known != answers_.end() && (known->second.info || known->second.is_pending);
@@ -41,11 +41,14 @@ void FoundingFsm::hasten(base::Instant now, const base::HostPort& address) {
 
 void FoundingFsm::hear_member(base::Instant now, base::ClusterId cluster_id, const std::string& name,
                               const std::string& advertise) {
-  // A cluster of the set that this member promised exists only if the coordinator has committed it.
+  // The cluster of the set that this member has promised can only exist if the coordinator has committed the set, so
+  // commit it here too.
   if (meta_.state == MemberState::prepared && cluster_id == cluster_id_of(prepared_)) commit_own();
-  // Restored data is meant to replace a cluster: only one that answers holds it up (rule 10).
+  // A member with restored data ignores the contact, because its data is meant to replace a cluster. Only a cluster
+  // that answers HELLO blocks its bootstrap (bootstrap rule 10).
   if (!options_.origin.empty()) return;
-  const auto id = heard_.size() < clusters_max ? cluster_id : heard_.begin()->first;  // one is enough to found nothing
+  // If `heard_` is full, overwrite an entry. Any single entry is enough to prevent the bootstrap.
+  const auto id = heard_.size() < clusters_max ? cluster_id : heard_.begin()->first;
   heard_.insert_or_assign(id, Heard{(name.empty() ? "a member" : name) + " of cluster " + base::to_hex(cluster_id) +
                                         (advertise.empty() ? "" : " at " + advertise),
                                     now});
@@ -57,8 +60,9 @@ std::string FoundingFsm::describe_heard() const {
          "it is answered, and founds nothing before that cluster is silent and every known peer answers without it";
 }
 
-// Forgets clusters that are gone. Example: all pods are deleted at once, and the last old one contacts the first new
-// one before it ends. Every pod that exists must answer first, because a silent one may belong to that cluster.
+// Forgets the clusters that once contacted this member and no longer exist. For example, when all pods are deleted at
+// once, the last old pod may contact the first new pod before it exits. Every existing pod must answer before a cluster
+// is forgotten, because a silent pod may belong to that cluster.
 void FoundingFsm::forget_heard(base::Instant now, const Round& round) {
   if (round.infos.empty() || !round.clusters.empty() || !round.waiting.empty()) return;
   for (const auto& [address, known] : book_.discovered) {

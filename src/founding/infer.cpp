@@ -1,8 +1,9 @@
 #include "base/assert.hpp"
 #include "founding/founding_fsm.hpp"
 
-// Rule 7: founding without a count. The set is every member that answers, so the question is not "which one is missing"
-// but "may any be missing, or belong to a cluster already".
+// This file implements the bootstrap without a configured number of initial members (bootstrap rule 7). The initial
+// members are then all members that answer. The checks must therefore rule out that some member is still missing or
+// already belongs to a cluster.
 namespace whitewater::founding {
 
 namespace {
@@ -40,7 +41,8 @@ void FoundingFsm::evaluate_inferred(base::Instant now, const Round& round, Propo
   report_coordinator(round, set.founders.front(), count + " members", how_to_state);
 }
 
-// Empty when the members that answer can be all the founders.
+// Returns the reason why the members that answer may not be the complete set of initial members. Returns an empty
+// string if there is no such reason.
 std::string FoundingFsm::obstacle_to_inferring(const Round& round) const {
   const auto has = [&](std::uint32_t ordinal) { return ordinal_ == ordinal || round.ordinals.contains(ordinal); };
   const std::string stem(discovery::stem_of(options_.name));
@@ -49,13 +51,14 @@ std::string FoundingFsm::obstacle_to_inferring(const Round& round) const {
   for (const auto& [ordinal, infos] : round.ordinals) ordinals.insert(ordinal);
   std::string seen;
   for (const auto ordinal : ordinals) seen += (seen.empty() ? "seen " : ", ") + stem + "-" + std::to_string(ordinal);
-  // A pod that exists and is silent may belong to a cluster that no other member here knows.
+  // A silent pod blocks the bootstrap, because it may belong to a cluster that none of the answering members knows.
   for (const auto& [address, known] : book_.discovered) {
     if (!known.may_be_member || has_answered(address) || book_.is_own(address, known.name)) continue;
     return known.name + " is known and does not answer (" + describe_silence(known.name) +
            "); it may belong to a cluster, so nothing is founded; " + seen;
   }
-  // Any two sets of founders have ordinal 0 in common, and it promises one of them at a time.
+  // Require consecutive ordinals from 0. Any two sets of initial members then share member 0, which promises only one
+  // set at a time.
   for (std::uint32_t i = 0; i < ordinals.size(); ++i) {
     if (has(i)) continue;
     const auto name = stem + "-" + std::to_string(i);
@@ -68,7 +71,8 @@ std::string FoundingFsm::obstacle_to_inferring(const Round& round) const {
   return {};
 }
 
-// Empty when every answer reports the same set of founders (rule 7, condition c).
+// Returns an empty string if every answering member of `set` reports the same set of initial members as this member
+// (bootstrap rule 7, condition c). Otherwise the result names a member that disagrees.
 std::string FoundingFsm::describe_disagreement(const Round& round, const FounderSet& set) const {
   for (const auto& founder : set.founders) {
     const auto info = round.infos.find(founder.node_id);
@@ -79,7 +83,8 @@ std::string FoundingFsm::describe_disagreement(const Round& round, const Founder
   return {};
 }
 
-// Empty when a proposed set is the one that this member sees itself, or the one that it has promised already.
+// Returns an empty string if `set` has the members that this member sees itself, or that it has already promised.
+// Otherwise it returns the reason for refusing the PREPARE.
 std::string FoundingFsm::refusal_of_unseen(const FounderSet& set) const {
   const auto& own = meta_.state == MemberState::prepared ? prepared_ : settling_;
   if (has_same_members(own, set)) return {};

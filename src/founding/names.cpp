@@ -3,8 +3,8 @@
 #include "base/assert.hpp"
 #include "founding/founding_fsm.hpp"
 
-// Rule 9: which names found a cluster. Where nothing else is stated they count from 0, so that every member knows them
-// before it has seen another one.
+// This file chooses the initial members by their names (bootstrap rule 9). By default the ordinals in the names count
+// from 0, so every member knows the names of the initial members before it has seen any peer.
 namespace whitewater::founding {
 
 namespace {
@@ -62,7 +62,8 @@ FoundingFsm::Proposal FoundingFsm::propose(const Round& round) const {
   return counted;
 }
 
-// The members that answer under these names.
+// Proposes the members that answer under `names` as the initial members. The proposal has an obstacle if any of them is
+// silent.
 FoundingFsm::Proposal FoundingFsm::propose_names(const Round& round, const std::vector<std::string>& names) const {
   Proposal proposal;
   proposal.set.token = own_token();
@@ -89,7 +90,8 @@ FoundingFsm::Proposal FoundingFsm::propose_names(const Round& round, const std::
   return proposal;
 }
 
-// All members have the same list, so its entries are the founders, whatever their names.
+// Proposes the entries of the configured list of peers as the initial members, whatever their names are. This is safe
+// because all members have the same list.
 FoundingFsm::Proposal FoundingFsm::propose_listed() const {
   Proposal proposal;
   proposal.basis = Basis::stated;
@@ -141,8 +143,8 @@ FoundingFsm::Proposal FoundingFsm::propose_listed() const {
   return proposal;
 }
 
-// These names have no number that would select some of them. So exactly as many members as the count must exist, and
-// all must answer.
+// Proposes all known members as the initial members. This applies if the names have no ordinals by which a subset could
+// be selected. Exactly `expect` members must then exist, and all of them must answer.
 FoundingFsm::Proposal FoundingFsm::propose_everybody(const Round& round) const {
   Proposal proposal;
   proposal.basis = Basis::seen;
@@ -188,9 +190,10 @@ FoundingFsm::Proposal FoundingFsm::propose_everybody(const Round& round) const {
   return proposal;
 }
 
-// Machines are often numbered from 1, and so may pods be (spec.ordinals.start). Then no member 0 is known, and exactly
-// as many as the count exist. Any two sets that begin at 0 or 1 differ in one member at most. If a set could begin
-// later, new pods could found a cluster of their own while the first ones are late.
+// Proposes the members with ordinals 1 to `expect`, if exactly those exist and no member 0 is known. Machines are often
+// numbered from 1, and pods can be too (spec.ordinals.start). This is safe because two sets that begin at 0 or 1 differ
+// in at most one member. If a set could begin at a higher ordinal, new pods could bootstrap a cluster of their own
+// while the first pods are slow to start.
 std::optional<FoundingFsm::Proposal> FoundingFsm::propose_from_one(const Round& round) const {
   if (stated_first_) return std::nullopt;
   std::set<std::uint32_t> ordinals{*ordinal_};

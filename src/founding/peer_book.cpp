@@ -13,7 +13,7 @@ bool PeerBook::take(const discovery::PeerSet& peers) {
   absence = peers.absence.empty() ? "not found by discovery" : peers.absence;
   next_step = peers.next_step;
   if (!peers.last_error.empty()) absence += "; last question: " + peers.last_error;
-  if (peers.peers.empty()) return is_new;  // an empty set is no information
+  if (peers.peers.empty()) return is_new;  // An empty result proves nothing, so keep the known peers.
   const auto ordinal = discovery::ordinal_of(name);
   std::map<base::HostPort, Known> next;
   for (const auto& peer : peers.peers) {
@@ -31,7 +31,7 @@ bool PeerBook::take(const discovery::PeerSet& peers) {
 }
 
 void PeerBook::add_contact(base::Instant now, const base::HostPort& address, const std::string& peer_name) {
-  own_addresses.erase(address);  // another peer has it now
+  own_addresses.erase(address);  // If this address used to lead to this member, it now belongs to another peer.
   if (discovered.contains(address)) return;
   if (!contacts.contains(address) && contacts.size() == contacts_max) {
     contacts.erase(std::min_element(contacts.begin(), contacts.end(), [](const auto& a, const auto& b) {
@@ -55,8 +55,9 @@ std::map<base::HostPort, std::string> PeerBook::targets() const {
   return out;
 }
 
-// A peer with this member's name is this member itself, unless two addresses have that name: then the answers tell
-// which one it is.
+// Returns true if `address` leads to this member itself. A peer with this member's name counts as this member, unless
+// discovery lists that name at several addresses. In that case only the HELLO answers can show which address is this
+// member's.
 bool PeerBook::is_own(const base::HostPort& address, const std::string& peer_name) const {
   if (own_addresses.contains(address) || address == base::parse_host_port(advertise).value()) return true;
   return peer_name == name && std::count_if(discovered.begin(), discovered.end(), [&](const auto& item) {

@@ -1,5 +1,6 @@
-// PeerBook: where peers may be, for the founding and for the roll call afterwards: the addresses that discovery knows,
-// those of peers that dialled this member, and those that lead back to this member itself. Pure; decides nothing.
+// PeerBook holds the addresses at which peers may be reached, for the HELLO requests during and after the bootstrap. It
+// records the addresses from discovery, the addresses of peers that have connected to this member, and the addresses
+// that lead back to this member itself. It does no I/O and makes no decisions.
 #pragma once
 
 #include <map>
@@ -13,52 +14,62 @@
 
 namespace whitewater::founding {
 
-// The most peers that dialled this member and that discovery does not know (yet). Beyond it, the one that has been
-// silent for longest is forgotten.
+// The maximum number of remembered peers that have connected to this member but are unknown to discovery. At the limit,
+// the peer that has been silent for longest is forgotten.
 inline constexpr std::size_t contacts_max = 64;
 
 struct PeerBook {
-  // An address that discovery knows.
+  // The information that discovery has reported about one address.
   struct Known {
     std::string name;
-    bool may_be_member = false;  // a pod of this set that exists now: nothing is inferred while it is silent
-    bool may_exist = false;      // not merely guessed, and not known to be terminating
-    bool is_current = false;     // held by the newest good answer
+    // True if this is another pod of this member's StatefulSet that currently exists. While such a pod is silent, no
+    // bootstrap without a member count happens.
+    bool may_be_member = false;
+    // True if the peer's name was not merely guessed, and the peer is not known to be terminating.
+    bool may_exist = false;
+    bool is_current = false;  // True if the latest successful discovery result contains this address.
   };
-  // A peer that dialled this one.
+  // A peer that has connected to this member.
   struct Contact {
     std::string name;
     base::Instant heard_at;
   };
 
-  // This member's name and its "host:port".
+  // Takes this member's name and its advertised "host:port".
   PeerBook(std::string own_name, std::string own_address)
       : name(std::move(own_name)), advertise(std::move(own_address)) {}
 
-  // True when discovery answered for the first time, or knows an address that it did not know before.
+  // Stores a discovery result. Returns true if it is the first result, or if it contains a new address.
   bool take(const discovery::PeerSet& peers);
   void add_contact(base::Instant now, const base::HostPort& address, const std::string& peer_name);
-  // An IP address that leads to this member does so as long as this process runs; a name may lead elsewhere next time.
+  // Remembers that `address` leads to this member itself, but only if it is an IP address. An IP address keeps leading
+  // here while this process runs, whereas a host name may resolve differently next time.
   void note_own_address(const base::HostPort& address);
 
-  // The peers to ask, by address; this member is not among them.
+  // Returns the address and name of every peer to which HELLO should be sent. This member is not included.
   [[nodiscard]] std::map<base::HostPort, std::string> targets() const;
   [[nodiscard]] bool is_own(const base::HostPort& address, const std::string& peer_name) const;
   [[nodiscard]] bool is_discovered(const std::string& peer_name) const;
-  // A peer that discovery named or that contacted this member, and that is not known to be gone.
+  // Returns true if discovery has reported a peer at `address`, or a peer has recently connected from there, and that
+  // peer is not known to be terminating.
   [[nodiscard]] bool may_exist(const base::HostPort& address, base::Instant now) const;
 
   std::string name;
   std::string advertise;
   std::map<base::HostPort, Known> discovered;
-  std::map<base::HostPort, Contact> contacts;          // with our token, or members that dialled for Raft
-  std::set<base::HostPort> own_addresses;              // beside the advertised one
-  std::string absence = "not found by discovery yet";  // why a peer has no address
-  std::string next_step;      // how to repair discovery, where that is known; has to be done before anything else
-  bool has_answered = false;  // discovery has come back at least once, also with an error
-  bool are_records = false;   // the peers come from SRV records, which changes the advice
-  bool states_one = false;    // the source itself says that there is one founder
-  bool is_list = false;       // discovery is a list that all members have
+  // The peers that have sent HELLO with this member's token, or have tried to open a Raft connection to this member.
+  std::map<base::HostPort, Contact> contacts;
+  // The addresses that lead to this member, in addition to its advertised address.
+  std::set<base::HostPort> own_addresses;
+  // The text that explains to an operator why a peer has no address.
+  std::string absence = "not found by discovery yet";
+  // Advice on how to repair discovery, if the cause of its failure is known. It takes precedence over all other advice.
+  std::string next_step;
+  bool has_answered = false;  // True once discovery has returned at least once, even if only with an error.
+  // True if the peers come from DNS SRV records. This only affects the advice to the operator.
+  bool are_records = false;
+  bool states_one = false;  // True if the discovery source itself specifies that there is exactly one initial member.
+  bool is_list = false;     // True if the peers come from a static list that is the same on all members.
 };
 
 }  // namespace whitewater::founding

@@ -3,18 +3,21 @@
 #include "base/assert.hpp"
 #include "founding/founding_fsm.hpp"
 
-// The two phases, seen from the coordinator and from the other founders, and every change of the durable state.
+// This file implements the bootstrap's two-phase commit, both for the coordinator and for the other initial members. It
+// contains every change of the durable bootstrap state.
 namespace whitewater::founding {
 
 namespace {
 
-// After this many COMMITs without an answer the founder is left to find the cluster by its own HELLO rounds.
+// The coordinator stops sending COMMIT to a member after this many failed attempts. That member then finds the cluster
+// through its own HELLO requests.
 constexpr std::uint32_t commit_attempts_max = 20;
 constexpr std::uint32_t attempt_sequence_bits = 32;
 
 }  // namespace
 
-// Grows with every attempt, and holds its time of day: so all founders know when their cluster was founded.
+// Returns the number for a new bootstrap attempt, which is higher than that of any earlier attempt. The number contains
+// the current Unix time, so that all initial members know when their cluster was bootstrapped.
 std::uint64_t FoundingFsm::next_attempt(base::Instant now) {
   const auto seconds = options_.unix_seconds == 0
                            ? 0
@@ -40,7 +43,8 @@ void FoundingFsm::send(base::Instant now, Pending pending, BootstrapRequest requ
   pending_.emplace(id, std::move(pending));
 }
 
-// Makes one durable change at a time. Until it is done this member speaks and acts by its old state.
+// Starts a durable write of the bootstrap state. Only one write may be in progress. Until it completes, this member
+// answers and acts according to its old state.
 void FoundingFsm::persist(PendingPersist pending) {
   WW_ASSERT(!persisting_);
   WW_ASSERT(meta_.state != MemberState::member);
@@ -49,8 +53,8 @@ void FoundingFsm::persist(PendingPersist pending) {
   persisting_ = std::move(pending);
 }
 
-// Discards the answers from before a change of state: a HELLO that the coordinator answered before PREPARE would make a
-// founder believe that the coordinator had moved on.
+// Discards all HELLO answers from before a change of the durable state. Otherwise an answer that the coordinator gave
+// before its PREPARE would make this member believe that the coordinator had aborted the set.
 void FoundingFsm::reset_round(base::Instant now) {
   pending_.clear();
   answers_.clear();
@@ -77,7 +81,9 @@ void FoundingFsm::on_persisted(base::Instant now, std::uint64_t persist_id) {
   reset_round(now);
   switch (meta_.state) {
     case MemberState::fresh:
-      (void)follow_given_expect();  // it may have changed while a promise was kept
+      // Apply any change to the configured number of initial members that was deferred while this member held a
+      // promise.
+      (void)follow_given_expect();
       set_status(BootstrapPhase::looking, done.reason);
       if (done.aborts) send_aborts(now, *done.aborts);
       break;
@@ -117,8 +123,9 @@ void FoundingFsm::prepare_own(base::Instant now, FounderSet set) {
   persist(std::move(pending));
 }
 
-// The promised set becomes this member's cluster. The coordinator decides this when all founders have promised; another
-// founder follows on COMMIT, or when it sees a member of that cluster.
+// Durably commits the promised set of initial members, which makes this member a member of the new cluster. The
+// coordinator calls this when all initial members have promised. The others call it when they receive COMMIT, or when
+// they see a member of that cluster.
 void FoundingFsm::commit_own() {
   if (persisting_) return;
   WW_ASSERT(!prepared_.empty());
@@ -139,8 +146,9 @@ void FoundingFsm::drop_preparation(std::string reason) {
   persist(std::move(pending));
 }
 
-// Rule 2: a member that sees a cluster joins it and founds none. A member that remembers two clusters does neither.
-// True when nothing more is to be done with this round.
+// Joins an existing cluster that has answered in this round, instead of bootstrapping a new one (bootstrap rule 2). A
+// member that has seen two clusters neither joins nor bootstraps. Returns true if the caller must not evaluate this
+// round any further.
 bool FoundingFsm::maybe_join(const Round& round) {
   if (clusters_seen_.size() > 1) {
     std::string ids;
@@ -156,7 +164,8 @@ bool FoundingFsm::maybe_join(const Round& round) {
     return true;
   }
   const auto& [cluster_id, witness] = *round.clusters.begin();
-  // Rule 10: the cluster's log would be applied on top of this store.
+  // A member with restored data never joins a cluster, because the cluster's log would be applied on top of the
+  // restored store (bootstrap rule 10).
   if (!options_.origin.empty()) {
     set_status(
         BootstrapPhase::refused,
@@ -205,8 +214,9 @@ void FoundingFsm::start_drives(base::Instant now) {
   }
 }
 
-// PREPARE goes to the address that the configuration will hold, so that a set whose members cannot be reached there is
-// never founded.
+// Sends PREPARE to an initial member, or COMMIT once the set is committed. The request goes to the advertised address,
+// which the Raft configuration will hold. A cluster is therefore never bootstrapped with a member that is unreachable
+// at that address.
 void FoundingFsm::send_drive(base::Instant now, const Founder& founder, Drive& drive) {
   const auto address = base::parse_host_port(founder.advertise);
   WW_ASSERT(address.has_value());
@@ -236,7 +246,8 @@ void FoundingFsm::send_aborts(base::Instant now, const FounderSet& set) {
   for (const auto& founder : set.founders) {
     const auto address = base::parse_host_port(founder.advertise);
     if (founder.node_id == options_.node_id || !address) continue;
-    // Sent once: a founder that misses it sees at the next HELLO that the coordinator has moved on.
+    // ABORT is not retried. A member that misses it learns from its next HELLO request that the coordinator has dropped
+    // the set.
     send(now, {.kind = Pending::Kind::abort, .address = *address, .node = founder.node_id, .deadline = {}},
          Abort{options_.node_id, founder.node_id, hash, set.attempt});
   }
@@ -256,7 +267,8 @@ void FoundingFsm::on_ack(base::Instant now, const Pending& pending, const Ack& a
   if (ack.node_id != pending.node) return on_drive_failed(now, pending, "another member answers at its address");
   if (!ack.accepted) {
     on_drive_failed(now, pending, ack.reason);
-    // If it belongs to a cluster, do not join on this answer: only a whole round shows whether there are two clusters.
+    // If the refusing peer belongs to a cluster, start a round of HELLO requests instead of joining right away. Only a
+    // complete round shows whether there are two clusters.
     if (!ack.cluster_id.is_zero() && is_bootstrapping()) next_round_ = std::min(next_round_, now);
     return;
   }
@@ -296,7 +308,7 @@ void FoundingFsm::on_request(base::Instant now, std::uint64_t request_id, const 
   on_tick(now);
 }
 
-// Empty when the promise may be given.
+// Returns the reason why this member must refuse `prepare`, or an empty string if it may give its promise.
 std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
   const auto& set = prepare.set;
   if (prepare.receiver != options_.node_id) return options_.name + " has another node id: its disk was replaced";
@@ -304,8 +316,8 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
   if (!clusters_seen_.empty()) return options_.name + " has seen cluster " + base::to_hex(*clusters_seen_.begin());
   if (!heard_.empty()) return options_.name + " was contacted by " + heard_.begin()->second.who;
   if (!waiting_.empty()) return waiting_;
-  // A promise holds even if this member does not know its count and token any more: the file that stated them may come
-  // late after a restart.
+  // Skip the option checks for a set that this member has already promised. After a restart, the member may not know
+  // its count and token yet, because the file that specifies them can appear late.
   const bool is_promised = set_hash(set) == meta_.set_hash;
   if (!is_promised && options_.join_only) return options_.name + " only joins a cluster that exists";
   if (!is_promised && lacks_restore()) return options_.name + " waits for restored data";
@@ -323,7 +335,8 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
     if (auto reason = refusal_of_unseen(set); !reason.empty()) return reason;
   }
   if (meta_.state == MemberState::fresh) return {};
-  // The same coordinator replaces its own older promise; another one waits until that is dropped.
+  // A coordinator may replace this member's promise with a newer attempt of its own. A different coordinator has to
+  // wait until the promise is dropped.
   if (prepared_.coordinator() != prepare.sender) return options_.name + " promised another set of founders";
   if (set.attempt < prepared_.attempt) return "this is an older attempt than the one promised";
   if (set.attempt == prepared_.attempt && set_hash(set) != meta_.set_hash) return "two sets under one attempt";
@@ -333,7 +346,7 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
 void FoundingFsm::on_prepare(std::uint64_t request_id, const Prepare& prepare) {
   if (auto reason = refusal_of_prepare(prepare); !reason.empty()) return answer(request_id, false, std::move(reason));
   if (meta_.state == MemberState::prepared && prepared_.attempt == prepare.set.attempt) {
-    return answer(request_id, true, {});  // durable already
+    return answer(request_id, true, {});  // The promise for this attempt is already durable.
   }
   PendingPersist pending;
   pending.meta = {MemberState::prepared, {}, set_hash(prepare.set), encode(prepare.set)};

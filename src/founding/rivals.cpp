@@ -4,7 +4,7 @@ namespace whitewater::founding {
 
 ClusterFacts facts_of(const PeerInfo& member) {
   ClusterFacts facts = member.cluster;
-  // Before version 1.13 only a restored member said that it is alone.
+  // Before version 1.13, only a restored member set `is_lone`. For other members, derive the flag from the member list.
   if (facts.is_stated && !facts.is_rebuilt && member.members.size() == 1) facts.is_lone = true;
   return facts;
 }

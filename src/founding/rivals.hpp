@@ -1,5 +1,5 @@
-// Which of two clusters under one service stays (rule 8 of docs/decisions/0005). The members of both clusters compare the
-// same facts, so they come to the same verdict. Pure.
+// These pure functions decide which of two clusters under one service keeps serving clients (rule 8 of
+// docs/decisions/0005). The members of both clusters compare the same facts, so they reach the same decision.
 #pragma once
 
 #include <string>
@@ -13,21 +13,24 @@ struct Contender {
   ClusterFacts facts;
 };
 
-// The facts that a member has sent about its cluster, completed by what earlier versions leave out.
+// Returns the facts that `member` has reported about its cluster, and fills in what earlier versions do not send.
 [[nodiscard]] ClusterFacts facts_of(const PeerInfo& member);
 
-// The cluster has a leader, and either has several members or was forced by an operator.
+// Returns true if the cluster has a leader, and either has several members or was created with force-new-cluster.
 [[nodiscard]] inline bool is_majority(const ClusterFacts& facts) { return facts.has_leader && !facts.is_lone; }
 
-// True if `one` is a single member, such as a trial or a backup that was restored by mistake, and `beside` is a working
-// cluster. Such a member replaces nothing.
+// Returns true if the cluster `one` has a single member while `beside` is a working cluster, unless only `one` holds
+// data. Such a single member is probably a trial, or a backup that was restored by mistake. It never takes precedence
+// over `beside`.
 [[nodiscard]] bool is_stray(const ClusterFacts& one, const ClusterFacts& beside);
 
-// Why `a` stays and `b` goes, as the end of a sentence about `a`; empty if `b` stays. Exactly one of the two stays, unless
-// one runs a version that sends no facts. In that case a cluster that holds data never goes.
+// Returns the reason why cluster `a` takes precedence over cluster `b`, worded as the end of a sentence about `a`.
+// Returns an empty string if `b` takes precedence. Exactly one of the two wins, unless one of them runs a version that
+// sends no ClusterFacts. In that case a cluster that holds data never loses.
 [[nodiscard]] std::string reason_to_stay(const Contender& a, const Contender& b);
 
-// The operator's next step. The facts cannot tell which data the operator wants, so the text names the other choice too.
+// Returns advice for the operator on how to dissolve the cluster `loser` in favour of `winner`. The text also explains
+// how to keep `loser` instead, because only the operator knows which cluster has the right data.
 [[nodiscard]] std::string how_to_end(const Contender& loser, const Contender& winner);
 
 }  // namespace whitewater::founding
