@@ -83,7 +83,8 @@ net::Awaitable<void> AttributeExchange::swap_with(core::Member member, Stamp sta
   partners_[member.id].is_busy = false;
 }
 
-// Former members are left out. Two full tables would otherwise hand each other the rows that they have just dropped.
+// Returns the encoded attribute rows to send to a peer. The rows of former members are left out, because two members
+// with full tables would otherwise keep sending each other the rows that they have just dropped.
 std::string AttributeExchange::message() const {
   const core::Configuration& configuration = replica_.node().configuration();
   std::vector<MemberAttributes> rows = table_.all();
@@ -95,7 +96,8 @@ std::string AttributeExchange::message() const {
 
 net::Awaitable<std::string> AttributeExchange::answer(rpc::Request request) {
   const auto told = decode_attributes(request.bytes);
-  // The configuration of a new member does not name the others yet, but it has links to them.
+  // Accept the request from any peer that has had a link to this member. The configuration cannot be used for this
+  // check, because on a new member it does not list the other members yet.
   if (!told || peers_.last_version_of(request.from) == 0) co_return std::string();
   co_await merge_durably(*told);
   co_return message();

@@ -1,6 +1,7 @@
-// AttributeExchange: the loop around AttributeTable. Swaps the table with a member whenever the link to it comes up or
-// the table changes, and keeps it in the data directory. Owned by the server once this process belongs to a cluster;
-// the replica's thread.
+// AttributeExchange keeps the AttributeTable, which holds the members' names and URLs, in sync across the cluster. It
+// exchanges the table with a member whenever the link to that member comes up or the table changes. It also stores the
+// table in the data directory. The server owns it once this process belongs to a cluster, and it runs on the replica's
+// thread.
 #pragma once
 
 #include <map>
@@ -17,33 +18,37 @@
 
 namespace whitewater::cluster {
 
-// As the last run left them.
+// Returns the member attributes that the previous run of this process stored in the data directory.
 [[nodiscard]] std::vector<MemberAttributes> stored_attributes(const runtime::Identity& identity);
-// For a directory that has lost its identity: the id under which the attributes know this name, or zero.
+// Returns the node id that the stored attributes list for the member `name`, or zero if they list none. This recovers
+// the id of a data directory that has lost its identity.
 [[nodiscard]] base::NodeId stored_id(const std::string& data_dir, base::ClusterId cluster, std::string_view name);
 
 class AttributeExchange {
  public:
-  // All references outlive it.
+  // All reference arguments must outlive this object.
   AttributeExchange(net::Executor executor, const MemberAttributes& own, const runtime::Identity& identity,
                     runtime::ReplicaLoop& replica, runtime::Peers& peers, rpc::Client& rpc);
 
-  // Ends only by cancellation.
+  // Exchanges and stores the attribute table until the coroutine is cancelled.
   net::Awaitable<void> run();
-  // The handler of rpc::attributes.
+  // Handles an rpc::attributes request: merges the sender's rows and replies with this member's rows.
   net::Awaitable<std::string> answer(rpc::Request request);
-  // What an operator has said of a member, which need not be in the configuration yet. Returns as settle() does.
+  // Stores and distributes the attributes that an operator has set for a member, which need not be in the configuration
+  // yet. It then waits for the other members as settle() does.
   net::Awaitable<void> publish(MemberAttributes row);
-  // Returns when is_settled(), or after a second.
+  // Waits until is_settled() is true, but for at most one second.
   net::Awaitable<void> settle();
-  // Every connected member has been asked since the last change.
+  // Returns true if the table has been exchanged with every connected member since its last change. Members whose last
+  // exchange failed are ignored.
   [[nodiscard]] bool is_settled() const;
   [[nodiscard]] const AttributeTable& table() const { return table_; }
-  // The table's file, as this run has last written it.
+  // Returns the attributes file as this process last wrote it, or an empty list if there is no such write.
   [[nodiscard]] std::vector<runtime::SmallFile> files() const;
 
  private:
-  // A swap is due when either part has changed.
+  // A Stamp identifies the connection to a peer and the version of the table. A new exchange with that peer is due when
+  // either has changed.
   struct Stamp {
     base::Instant connected_at;
     std::uint64_t generation = 0;
@@ -52,7 +57,7 @@ class AttributeExchange {
   struct Partner {
     Stamp swapped;
     bool is_busy = false;
-    bool is_silent = false;  // at the last try; nobody waits for it
+    bool is_silent = false;  // True if the last exchange with this peer failed. settle() does not wait for such a peer.
   };
   net::Awaitable<void> look();
   net::Awaitable<void> swap_with(core::Member member, Stamp stamp);
@@ -74,7 +79,9 @@ class AttributeExchange {
   std::string stored_bytes_;
   net::Event has_changed_;
   net::WorkerThread writer_{"attributes"};
-  std::map<base::NodeId, base::Instant> publishing_;  // sent until then, even if they are in no configuration
+  // The members whose rows publish() has added. Each row is sent until the given time, even if its member is not in the
+  // configuration.
+  std::map<base::NodeId, base::Instant> publishing_;
   std::map<base::NodeId, Partner> partners_;
   net::TaskGroup tasks_;
 };

@@ -16,9 +16,11 @@ using core::Departure;
 using core::Member;
 using core::MemberChange;
 
-// A replacement adds no vote, so that it need not be watched for as long as a new member.
+// A learner that replaces a voter only has to keep up for the stabilization time divided by this number. A shorter time
+// is enough, because a replacement does not change the number of voters.
 constexpr int replacement_share = 5;
-// The most runs that are remembered between two calls of decide(), which keeps only those of members.
+// The maximum number of nodes whose incarnations are remembered. Each call of decide() drops the nodes that are not
+// members.
 constexpr std::size_t runs_max = 4 * core::configuration_members_max;
 
 std::uint64_t seconds_of(base::Duration duration) { return static_cast<std::uint64_t>(duration / base::seconds(1)); }
@@ -76,7 +78,8 @@ void AutopilotFsm::on_heard(base::NodeId node, base::Incarnation incarnation) {
 }
 
 void AutopilotFsm::on_departure(const Departure& departure) {
-  // A good-bye that other members pass on may be older than the member's return, or than its own last good-bye.
+  // Ignore an outdated GOODBYE. One that other members have relayed may predate the member's restart, or its latest
+  // GOODBYE.
   const auto run = newest_runs_.find(departure.node);
   if (run != newest_runs_.end() && run->second > departure.incarnation) return;
   const auto weight = [](const Departure& one) { return std::pair(one.incarnation, one.is_for_good); };
@@ -96,14 +99,16 @@ std::string AutopilotFsm::place_of(const Member& member) const {
   return options_.is_anonymous ? base::to_hex(member.id) : slot_of_(member.name);
 }
 
-// Under an operator's rule a name is only a label, as in etcd.
+// Returns true if both members have published the same name. In manual mode it always returns false, because a name is
+// then only a label, as in etcd.
 bool AutopilotFsm::have_same_name(const Member& one, const Member& other) const {
   if (options_.is_manual || !directory_.name_of) return false;
   const std::string name = directory_.name_of(one.id);
   return !name.empty() && name == directory_.name_of(other.id);
 }
 
-// Two such members never get votes side by side, because one of them is the other's replacement.
+// Returns true if one of the two members is the replacement of the other, because they share a pod name, an address or
+// a name. The autopilot never makes both of them voters.
 bool AutopilotFsm::are_one_member(const Member& one, const Member& other) const {
   return place_of(one) == place_of(other) || have_same_name(one, other);
 }
@@ -152,12 +157,15 @@ std::vector<base::NodeId> AutopilotFsm::leaving_voters(const Configuration& conf
   return leaving;
 }
 
-// The old member in the place of `of`, if it is gone: it has been silent for replace_after, or has said good-bye. After
-// a good-bye it need not be silent yet, because a pod starts only after the last one of its name has ended. Were that
-// ever wrong, a member that is about to end would lose its vote to one that holds the same entries.
+// Returns the old member that the new member `of` replaces, provided that the old member has stopped. Returns null
+// otherwise.
 //
-// A member with the name of `of` and another address counts too, as after a machine was replaced. It must be silent,
-// because after a good-bye it may only be restarting.
+// A member with the same pod name or address counts as stopped if it has been silent for replace_after, or has sent
+// GOODBYE. After a GOODBYE it need not be silent, because a pod starts only after its predecessor has exited. Even if
+// that failed, a member that is about to exit would only lose its vote to a member that holds the same entries.
+//
+// A member with the same name and a different address counts too, as after a machine was replaced. That member must be
+// silent, because after a GOODBYE it may only be restarting.
 const Member* AutopilotFsm::gone_holder(base::Instant now, const core::Node& node, const Member& of) const {
   const std::string slot = place_of(of);
   for (const auto* list : {&node.configuration().voters, &node.configuration().learners}) {
@@ -177,7 +185,8 @@ AutopilotFsm::Decision AutopilotFsm::decide(base::Instant now, const core::Node&
   const auto is_no_member = [&](const auto& item) { return !node.configuration().contains(item.first); };
   std::erase_if(departures_, is_no_member);
   std::erase_if(newest_runs_, is_no_member);
-  // Followers forget a joiner as well when it is taken in. One that leads next would add it again after its removal.
+  // Followers, too, forget a joining process once it is in the configuration. Otherwise a follower that becomes leader
+  // could add it again after its removal.
   std::erase_if(joiners_, [&](const auto& item) {
     return now - item.second.heard > options_.contact_age_max || node.configuration().contains(item.first);
   });
@@ -205,8 +214,9 @@ AutopilotFsm::Decision AutopilotFsm::decide(base::Instant now, const core::Node&
   return join(now, node);
 }
 
-// Removes a member whose place is scaled in, even if fewer than voters_min remain: the StatefulSet wants no more. The
-// core refuses a removal that would cost the quorum.
+// Proposes to remove a member that has stopped because its StatefulSet was scaled down. This applies even if fewer than
+// voters_min voters remain, because the StatefulSet asks for no more. The Raft core refuses a removal that would lose
+// the quorum.
 AutopilotFsm::Decision AutopilotFsm::remove_left(const core::Node& node) const {
   for (const auto& [id, departure] : departures_) {
     if (!departure.is_for_good) continue;
@@ -219,15 +229,15 @@ AutopilotFsm::Decision AutopilotFsm::remove_left(const core::Node& node) const {
   return std::nullopt;
 }
 
-// Takes the vote from two voters that are away at the same time, in one step, if at least three voters stay. Without
-// this a StatefulSet that shrinks pod by pod would lose its quorum. A single voter that is away keeps its vote.
+// Proposes to demote two voters in one change if both have sent GOODBYE and at least voters_min voters remain. Without
+// this, a StatefulSet that shrinks pod by pod would lose its quorum. A single stopped voter keeps its vote.
 AutopilotFsm::Decision AutopilotFsm::step_aside(const core::Node& node) const {
   if (options_.is_manual) return std::nullopt;
   const Configuration& configuration = node.configuration();
   std::vector<base::NodeId> leaving = leaving_voters(configuration);
   if (leaving.size() < 2 || configuration.voters.size() < options_.voters_min + 2) return std::nullopt;
-  // Of more than two take those that have been silent for longest: the others may still run, or be back already. This
-  // leader comes last, because it has to make the change for the others.
+  // If more than two voters are leaving, demote the two that have been silent for longest, because the others may still
+  // be running or be back already. The leader itself sorts last, because it has to make the change for the others.
   const auto order = [&](base::NodeId id) {
     const auto progress = node.progress().find(id);
     const bool is_self = progress == node.progress().end();
@@ -246,8 +256,9 @@ AutopilotFsm::Decision AutopilotFsm::step_aside(const core::Node& node) const {
                   names + " are away at the same time: they keep their copies and vote again when they are back");
 }
 
-// Moves the vote of a member to a new one under the same name, which has another disk. The new one has to be in step
-// first, so that no voter is missing meanwhile. If the old one said good-bye, its vote moves at once then.
+// Proposes to replace a member by its successor, a learner with the same name and a new disk. The learner has to catch
+// up first, so that the cluster never lacks a voter. If the old member has sent GOODBYE, the learner takes over as soon
+// as it has caught up.
 AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node& node) const {
   const Configuration& configuration = node.configuration();
   for (const Member& learner : configuration.learners) {
@@ -264,7 +275,8 @@ AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node
     }
     return decision(MembershipEventKind::replace, std::move(changes), reason);
   }
-  // A disk that is replaced twice in a row leaves a learner behind, whose successor has taken the vote.
+  // If a member's disk is replaced twice in a row, the first replacement is left over as a silent learner. Remove it
+  // once its successor is a voter.
   for (const Member& learner : configuration.learners) {
     const auto succeeds_it = [&](const Member& voter) {
       return node.is_there(voter.id) && have_same_name(voter, learner);
@@ -278,9 +290,9 @@ AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node
   return std::nullopt;
 }
 
-// Writes into the configuration where a member runs now. The address decides whose place a new member takes, and where the
-// others look for the member after a restart. A learner is not moved into a place that another member holds, because it
-// would then take that member's vote.
+// Proposes to update a member's address in the configuration to the address at which it now runs. That address
+// determines which member a new one replaces, and where peers look for the member after a restart. A learner is not
+// moved to another member's pod name or address, because it would then take over that member's vote.
 AutopilotFsm::Decision AutopilotFsm::readdress(const core::Node& node) const {
   if (!directory_.address_of) return std::nullopt;
   const Configuration& configuration = node.configuration();
@@ -300,8 +312,9 @@ AutopilotFsm::Decision AutopilotFsm::readdress(const core::Node& node) const {
   return std::nullopt;
 }
 
-// Where addresses are no places, nothing says whether a voter that is away will come back. A learner takes its vote, and
-// the voter stays a member, so nothing is lost if it does come back.
+// Proposes to swap the roles of a stopped voter and a learner, if members have no stable addresses. In that setup,
+// nothing shows whether the voter will return. It stays in the cluster as a learner, so nothing is lost if it does
+// return.
 AutopilotFsm::Decision AutopilotFsm::take_over(base::Instant now, const core::Node& node) const {
   const Member* heir = options_.is_anonymous && !options_.is_manual ? find_heir(node, now) : nullptr;
   if (heir == nullptr) return std::nullopt;
@@ -313,8 +326,8 @@ AutopilotFsm::Decision AutopilotFsm::take_over(base::Instant now, const core::No
   return std::nullopt;
 }
 
-// Gives votes to learners that have been in step for long enough: one or two at once, so that the number of voters is
-// odd.
+// Proposes to promote learners that have kept up with the leader for long enough. It promotes one or two at once, so
+// that the number of voters becomes odd.
 AutopilotFsm::Decision AutopilotFsm::promote(base::Instant now, const core::Node& node) const {
   const Configuration& configuration = node.configuration();
   const std::size_t wanted = configuration.voters.size() % 2 == 0 ? 1 : 2;
@@ -345,8 +358,9 @@ AutopilotFsm::Decision AutopilotFsm::promote_added(const core::Node& node) const
   return std::nullopt;
 }
 
-// Under an operator's rule the autopilot removes only what it has added itself: a replacement that never got its vote.
-// A member with another history is never given up, because its disk may hold the only copy of acknowledged writes.
+// A member whose log has forked from the cluster's history is never removed for its silence, because its disk may hold
+// the only copy of acknowledged writes. In manual mode, the autopilot removes only what it has added itself: a learner
+// that was to replace a voter and was never promoted.
 bool AutopilotFsm::may_give_up(const core::Node& node, const Member& member) const {
   if (node.is_forked(member.id)) return false;
   const Configuration& configuration = node.configuration();
@@ -366,11 +380,12 @@ const Member* AutopilotFsm::find_heir(const core::Node& node, base::Instant now)
   return heir == configuration.learners.end() ? nullptr : &*heir;
 }
 
-// Removes a member that has been silent for dead_server_timeout:
-// - a learner in any case, because that changes no quorum
-// - a voter only if its name is not wanted any more, and either enough other voters answer or a learner can take its
-//   vote, as after an update of pods that get new names.
-// Waits between two removals, so that a mistake is seen before the next one.
+// Proposes to remove a member that has been silent for dead_server_timeout. A learner is always removed, because that
+// does not change the quorum. A voter is removed only if discovery no longer lists it, as after a rollout that gives
+// the pods new names. In addition, either enough other voters must answer or a learner must be able to take over its
+// vote.
+//
+// Removals are spaced by the stabilization time, so that a mistake can be noticed before the next removal.
 AutopilotFsm::Decision AutopilotFsm::remove_dead(base::Instant now, const core::Node& node) const {
   if (options_.dead_server_timeout <= base::Duration{0}) return std::nullopt;
   if (last_removal_ && now - *last_removal_ < options_.stabilization) return std::nullopt;
@@ -420,7 +435,8 @@ std::optional<base::Instant> AutopilotFsm::gives_up_at(base::Instant now, const 
   return progress->second.last_contact() + options_.dead_server_timeout;
 }
 
-// Adds one learner at a time, and none while another one is alive and behind.
+// Proposes to add one waiting process as a learner. No process is added while another live learner is still catching
+// up.
 AutopilotFsm::Decision AutopilotFsm::join(base::Instant now, const core::Node& node) {
   const Configuration& configuration = node.configuration();
   for (const auto& [id, joiner] : joiners_) {
@@ -461,16 +477,16 @@ AutopilotFsm::Decision AutopilotFsm::join(base::Instant now, const core::Node& n
     const std::string reason =
         holder == nullptr ? member.name + " asks to join" : member.name + " is back with a new disk";
     auto wanted = decision(MembershipEventKind::join, {{ChangeKind::add_learner, member}}, reason);
-    // Forget the joiner: if the change fails, it asks again. If a person removes it at once, it must not be added
-    // again.
+    // Forget the joining process now, so that it is not added again if an operator removes it right away. If the change
+    // fails, the process repeats its request anyway.
     joiners_.erase(id);
     return wanted;
   }
   return std::nullopt;
 }
 
-// Gives up expecting a vote after twice the stabilization time. Learners are promoted in pairs, and the partner may be
-// down.
+// A learner no longer expects a promotion after it has kept up for twice the stabilization time. Learners are promoted
+// in pairs, and the second learner may be down.
 bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configuration, base::Duration in_step) const {
   const Member* self = configuration.find(id);
   if (self == nullptr || !configuration.is_learner(id) || in_step >= 2 * options_.stabilization) return false;
@@ -482,8 +498,9 @@ bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configur
   return takes_place || (has_room && configuration.learners.size() >= wanted);
 }
 
-// True when the voters that are there now are no majority with a whole store without `leaver`, but will be one when others
-// are back or mended. If no other member stays, none needs this one.
+// Returns true if `leaver` has to keep running until other voters are back or repaired. That is the case if the other
+// voters could form a majority, but those that are reachable now either do not, or include none with an intact store.
+// Returns false if no other member keeps running.
 bool AutopilotFsm::is_needed(base::Instant now, base::NodeId leaver, const core::Node& node) const {
   const Configuration& configuration = node.configuration();
   const std::vector<Member> members = configuration.members();
@@ -512,8 +529,8 @@ bool AutopilotFsm::may_leave(base::Instant now, base::NodeId leaver, const core:
   }
   if (!node.configuration().is_voter(leaver)) return true;
   if (step_aside(node)) return false;
-  // A member that has to stay counts as there for the next one that asks: of two that leave at once, one goes and the
-  // other one waits.
+  // A member that has to keep running counts as available when the next member asks to stop. If two members want to
+  // stop at once, one therefore stops and the other waits.
   if (is_needed(now, leaver, node)) {
     held_back_.insert(leaver);
     return false;

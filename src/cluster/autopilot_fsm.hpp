@@ -1,9 +1,11 @@
-// AutopilotFsm: decides which members join, get a vote or leave, so that nobody has to edit a list of members
-// (docs/decisions/0009). Every member runs one and tells it what it hears; only the leader's decides, one change at a
-// time. Pure: contacts, time and the Raft core's view come in, a proposal with its reason comes out. A proposal may be
-// refused or lost; the next decision starts from the configuration that is in force then. Owned by MembershipFsm,
-// the replica's thread. It decides nothing about safety: the core refuses a change that could hurt (quorum_at_risk and
-// others).
+// AutopilotFsm decides which members join, become voters or are removed, so that nobody has to edit a list of members
+// (docs/decisions/0009). Every member runs one and feeds it what it hears from peers. Only the leader's instance
+// proposes changes, one at a time.
+//
+// The class does no I/O. Its inputs are contacts from peers, the time and the state of the Raft core. Its output is a
+// proposed change with a reason. A proposal may be refused or lost, so each decision starts from the current
+// configuration. Safety is left to the core, which refuses dangerous changes with errors such as quorum_at_risk.
+// MembershipFsm owns this class and uses it on the replica's thread.
 #pragma once
 
 #include <functional>
@@ -19,33 +21,45 @@
 namespace whitewater::cluster {
 
 struct AutopilotOptions {
-  base::Duration stabilization = base::seconds(10);         // in step for this long before a learner gets a vote
-  base::Duration replace_after = base::seconds(10);         // silence of a member whose place another one has taken
-  base::Duration dead_server_timeout = base::seconds(600);  // silence before a member is given up; 0: never
-  base::Duration contact_age_max = base::seconds(5);        // a member that is silent for longer is not alive
-  std::uint64_t in_step_entries_max = 1000;                 // a learner that lacks more is behind
-  std::size_t voters_max = 7;                               // further members stay learners
-  std::size_t voters_min = 3;  // fewer voters than these only by command, or because the StatefulSet says so
-  // The operator decides which places there are, and which of them vote. Lost disks are still replaced.
+  // How long a learner must keep up with the leader's log before it is promoted to a voter.
+  base::Duration stabilization = base::seconds(10);
+  // How long a member must be silent before a new member with the same pod name or address may replace it.
+  base::Duration replace_after = base::seconds(10);
+  // How long a member must be silent before the autopilot may remove it. With 0, no member is removed for its silence.
+  base::Duration dead_server_timeout = base::seconds(600);
+  // A member that has been silent for longer than this does not count as alive.
+  base::Duration contact_age_max = base::seconds(5);
+  // A learner counts as caught up if it lags behind the leader's log by at most this many entries.
+  std::uint64_t in_step_entries_max = 1000;
+  std::size_t voters_max = 7;  // The maximum number of voters. Any further members stay learners.
+  // The autopilot keeps at least this many voters. Only an operator's command or a scale-down of the StatefulSet goes
+  // below this number.
+  std::size_t voters_min = 3;
+  // If true, the operator decides which members exist and which of them vote. The autopilot still replaces members that
+  // have lost their disks.
   bool is_manual = false;
-  // Members have no lasting addresses, as behind one DNS name. An address then is no place, and no silent member is
-  // waited for: a learner takes its vote.
+  // True if members have no stable addresses, as when they share one DNS name. An address then does not identify a
+  // member's successor. The autopilot does not wait for a silent voter to return, but promotes a learner in its place.
   bool is_anonymous = false;
 };
 
-// What the members have said about themselves. Each function returns an empty string where nothing is known.
+// Functions that look up what the members have published about themselves. Each returns an empty string if the value is
+// unknown.
 struct MemberDirectory {
   std::function<std::string(base::NodeId)> name_of;
-  std::function<std::string(const core::Member&)> address_of;  // where the member runs now
+  // Returns the address at which the member currently runs.
+  std::function<std::string(const core::Member&)> address_of;
 };
 
-// The place that a member has: two members of one place are never voters together for longer than a change takes. The
-// pod's name where the address has one, else the address.
+// Maps a member's address to its "place", which a member shares with its replacement. The place is the pod name if the
+// address contains one, and otherwise the address itself. Two members with the same place are both voters only during a
+// configuration change.
 using SlotOf = std::function<std::string(const std::string& address)>;
 
-// A process that says that it belongs to this cluster, and that holds no entry of it yet.
+// A process that wants to be added to this cluster. It reports this cluster's id, but holds none of its log entries
+// yet.
 struct Joiner {
-  core::Member member;  // the address under which it is to be dialled
+  core::Member member;  // The process's node id, and the address at which it can be reached.
   base::Instant heard;
 };
 
@@ -62,7 +76,7 @@ enum class MembershipEventKind : std::uint8_t {
 
 struct AutopilotDecision {
   MembershipEventKind kind = MembershipEventKind::join;
-  core::ConfigurationChange change;  // its reason is a sentence
+  core::ConfigurationChange change;  // The change to propose. Its `reason` is a sentence for operators.
 };
 
 class AutopilotFsm {
@@ -70,33 +84,39 @@ class AutopilotFsm {
   AutopilotFsm(AutopilotOptions options, SlotOf slot_of);
 
   void set_directory(MemberDirectory directory) { directory_ = std::move(directory); }
-  // A process outside the configuration says that it belongs to this cluster; at most joiners_max are remembered.
+  // Records that a process outside the configuration wants to be added to this cluster. At most joiners_max such
+  // processes are remembered.
   void on_joiner(base::Instant now, core::Member member);
-  // This run of a member was heard. A good-bye of an older run does not count any more.
+  // Records that this incarnation of `node` was heard from. A GOODBYE from an earlier incarnation of that node no
+  // longer counts.
   void on_heard(base::NodeId node, base::Incarnation incarnation);
   void on_departure(const core::Departure& departure);
-  // The places that are wanted, from a method of discovery that knows them all. A silent voter is removed only if its
-  // place is not among them. Until this is called, no silent voter is removed.
+  // Sets the pod names and addresses of all members that should exist, from a discovery source that knows all of them.
+  // A silent voter is removed only if it is not in this set. No silent voter is removed before the first call.
   void on_places(std::set<std::string> wanted) { wanted_ = std::move(wanted); }
-  // Members that the operator has added as voters. They are learners until they are in step.
+  // Sets the members that the operator has added as voters. They remain learners until they have caught up.
   void on_added_as_voters(std::set<base::NodeId> ids) { added_as_voters_ = std::move(ids); }
 
-  // What to propose now; nothing while a change is under way or this member does not lead. Call it several times a
-  // second: the periods of the options are counted from call to call.
+  // Returns the configuration change to propose now, if any. Returns nullopt while a change is in progress or this
+  // member is not the leader. Call it several times a second, because the periods in AutopilotOptions are measured
+  // across these calls.
   [[nodiscard]] std::optional<AutopilotDecision> decide(base::Instant now, const core::Node& node);
-  // Whether `leaver`, which has said good-bye, may go: no change is left to be made for it, and the members that stay
-  // are a majority without it. Only the leader can tell. Ask repeatedly until it is true, or time is up.
+  // Returns true if `leaver`, which has sent GOODBYE, may stop now. That is the case when no configuration change for
+  // it is outstanding, and the remaining members form a majority without it. Only the leader can answer this. Call it
+  // repeatedly until it returns true or the caller's timeout expires.
   [[nodiscard]] bool may_leave(base::Instant now, base::NodeId leaver, const core::Node& node);
-  // This learner gets a vote once it has kept up for long enough: one is vacant, or it takes a member's place.
-  // `in_step`: for how long it has kept up.
+  // Returns true if the learner `id` can expect to be promoted once it has kept up for long enough, because there is
+  // room for more voters or because it replaces a voter. `in_step` is how long it has kept up with the leader so far.
   [[nodiscard]] bool waits_for_vote(base::NodeId id, const core::Configuration& configuration,
                                     base::Duration in_step) const;
-  // Members that said good-bye and are not back. Other members are told of them, because any may lead next.
+  // Returns the members that have sent GOODBYE and have not returned. This list is passed on to other members, because
+  // any of them may become the next leader.
   [[nodiscard]] std::vector<core::Departure> departures() const;
-  // When this silent member is removed if it stays silent; nothing if it is kept, or if this member does not lead.
+  // Returns the time at which the silent member `id` will be removed if it stays silent. Returns nullopt if it will not
+  // be removed, or if this member is not the leader.
   [[nodiscard]] std::optional<base::Instant> gives_up_at(base::Instant now, const core::Node& node,
                                                          base::NodeId id) const;
-  // Why a process cannot join, for the log; empty when none is kept out.
+  // Returns a log message that explains why some process cannot join, or an empty string if none is being refused.
   [[nodiscard]] const std::string& warning() const { return warning_; }
 
  private:
@@ -122,9 +142,11 @@ class AutopilotFsm {
   [[nodiscard]] Decision take_over(base::Instant now, const core::Node& node) const;
   [[nodiscard]] Decision promote(base::Instant now, const core::Node& node) const;
   [[nodiscard]] Decision promote_added(const core::Node& node) const;
-  // Whether this member may be removed for its silence at all.
+  // Returns true if the autopilot is allowed to remove `member` for being silent, regardless of how long it has been
+  // silent.
   [[nodiscard]] bool may_give_up(const core::Node& node, const core::Member& member) const;
-  // A learner that has kept up for long enough and whose place has no voter; null: there is none.
+  // Returns a learner that can take over a vote, or null if there is none. The learner must have kept up for long
+  // enough, and must not be the replacement of a current voter.
   [[nodiscard]] const core::Member* find_heir(const core::Node& node, base::Instant now) const;
   [[nodiscard]] Decision remove_dead(base::Instant now, const core::Node& node) const;
   [[nodiscard]] Decision join(base::Instant now, const core::Node& node);
@@ -134,8 +156,9 @@ class AutopilotFsm {
   MemberDirectory directory_;
   std::map<base::NodeId, Joiner> joiners_;
   std::map<base::NodeId, core::Departure> departures_;
-  std::map<base::NodeId, base::Incarnation> newest_runs_;  // heard of, by member
-  std::set<base::NodeId> held_back_;  // of departures_: asked this leader, and have to stay for now
+  std::map<base::NodeId, base::Incarnation> newest_runs_;  // The highest incarnation that was heard from each member.
+  // The members in `departures_` that have asked this leader whether they may stop, and have to keep running for now.
+  std::set<base::NodeId> held_back_;
   std::optional<std::set<std::string>> wanted_;
   std::map<base::NodeId, base::Instant> in_step_since_;
   std::set<base::NodeId> added_as_voters_;

@@ -34,7 +34,8 @@ void BootstrapFsm::on_peers(base::Instant now, const discovery::PeerSet& peers) 
   on_tick(now);
 }
 
-// Reports each peer that spoke to the owner, which adds joiners and learns addresses.
+// Emits a PeerSeen action for a peer that has sent or answered a HELLO. The owner uses these actions to add new members
+// and to learn addresses.
 void BootstrapFsm::note_seen(const founding::PeerInfo& info) {
   if (info.node_id == founding_.options().node_id || info.node_id.is_zero()) return;
   if (roll_call_ && roll_call_->keeps_out(info)) return;

@@ -1,6 +1,7 @@
-// BootstrapFsm: everything that members say to each other beside Raft: FoundingFsm until this member belongs to a
-// cluster, RollCallFsm from then on, behind one address and with one book of peers. Time, candidates, replies, requests
-// and "that is durable now" come in; actions go out. Pure; owned by BootstrapLoop.
+// BootstrapFsm combines the two state machines that talk to peers outside of Raft. FoundingFsm runs the bootstrap until
+// this member belongs to a cluster, and RollCallFsm keeps sending HELLO from then on. Both share one address and one
+// PeerBook. The inputs are the time, discovery results, replies, requests and completed writes, and the outputs are
+// actions. The class does no I/O, and BootstrapLoop owns it.
 #pragma once
 
 #include <cstdint>
@@ -15,56 +16,63 @@ namespace whitewater::cluster {
 
 class BootstrapFsm {
  public:
-  // `options` passed refusal_of; `meta` is what the disk holds.
+  // `options` must be valid according to refusal_of(). `meta` is the state that was read from disk.
   BootstrapFsm(founding::BootstrapOptions options, founding::BootstrapMeta meta, base::Instant now);
-  // The machines hold references to the book and the outbox.
+  // The class cannot be copied, because its state machines hold references to `book_` and `outbox_`.
   BootstrapFsm(const BootstrapFsm&) = delete;
   BootstrapFsm& operator=(const BootstrapFsm&) = delete;
 
   void on_tick(base::Instant now);
-  // The last known set; called whenever it changed or was confirmed.
+  // Takes the last known set of peers from discovery. Call it whenever that set has changed or was confirmed.
   void on_peers(base::Instant now, const discovery::PeerSet& peers);
   void on_reply(base::Instant now, std::uint64_t exchange_id, const founding::BootstrapReply& reply);
   void on_exchange_failed(base::Instant now, std::uint64_t exchange_id, std::string reason);
-  // The exchange ended at this very member.
+  // Reports that the request `exchange_id` reached this member itself instead of a peer.
   void on_reached_itself(base::Instant now, std::uint64_t exchange_id);
-  // A peer's request; the answer is a SendReply with the same id, at once or after a Persist.
+  // Handles a request from a peer. The reply is a SendReply action with the same id, which is emitted either at once or
+  // after a Persist has completed.
   void on_request(base::Instant now, std::uint64_t request_id, const founding::BootstrapRequest& request);
   void on_persisted(base::Instant now, std::uint64_t persist_id);
-  // The source of the peers states the number of founders. True when that is the number from now on: the options state
-  // none, it is 2 to founders_max, and this member has promised nothing that it may not take back.
+  // Takes the number of initial members that the discovery source specifies. Returns true if this changes the number in
+  // effect. That requires that the options specify no number, that `expect` is between 2 and founders_max, and that
+  // this member is not bound by a promise to a coordinator.
   bool on_expect_stated(base::Instant now, std::uint32_t expect) { return founding_.on_expect_stated(now, expect); }
-  // The StatefulSet wants so many members. The same where the options state no number; where they do, a larger one
-  // outweighs theirs: a cluster may have grown to it.
+  // Takes the StatefulSet's replica count. If the options specify no number of initial members, this acts like
+  // on_expect_stated(). Otherwise a larger replica count overrides the configured number, because a cluster may have
+  // grown to that size.
   bool on_replicas(base::Instant now, discovery::Replicas replicas) { return founding_.on_replicas(now, replicas); }
-  // The options were changed while this member runs. True when another number of founders is in force at once. A
-  // founder that has promised a set to another one takes the number over once it is free. 0 changes nothing: a number
-  // is not taken back.
+  // Takes a new number of initial members after the options were reloaded. Returns true if the number in effect changes
+  // immediately. A member that is bound by a promise to a coordinator adopts the number once it is released. An
+  // `expect` of 0 is ignored, so a configured number cannot be unset.
   bool on_expect_given(base::Instant now, std::uint32_t expect, bool single) {
     return founding_.on_expect_given(now, expect, single);
   }
-  // Nothing is going to be restored: this member may found an empty cluster after all. Holds until it restarts.
+  // Stops waiting for restored data, so this member may bootstrap an empty cluster after all. The effect lasts until
+  // the process restarts.
   void on_restore_waived(base::Instant now) { founding_.on_restore_waived(now); }
-  // The source of the peers states the cluster's token. True when it is this member's from now on, under the same
-  // conditions.
+  // Takes the bootstrap token that the discovery source specifies. Returns true if this member adopts it. That requires
+  // that the member has no token yet and is not bound by a promise to a coordinator.
   bool on_token_stated(base::Instant now, const std::string& token) { return founding_.on_token_stated(now, token); }
-  // A member's view of its cluster. May bring next_tick() forward.
+  // Updates this member's view of its running cluster. This may move next_tick() to an earlier time.
   void on_cluster_view(founding::ClusterView view);
-  // A member of `cluster_id` dialled this one for Raft and was refused: there is a cluster, so this member founds none
-  // until it is restarted. `advertise` is where it says that it is, and may be empty.
+  // Reports that a member of `cluster_id` tried to open a Raft connection to this member and was refused. A cluster
+  // exists then, so this member does not bootstrap until that cluster is silent and every known peer answers without
+  // it. `advertise` is the peer's advertised address, and may be empty.
   void on_member_heard(base::Instant now, base::ClusterId cluster_id, const std::string& name,
                        const std::string& advertise);
 
   [[nodiscard]] std::vector<founding::BootstrapAction> take_actions();
-  // When on_tick is due next; nothing while only requests can change anything.
+  // Returns the time at which on_tick() must be called next, or nullopt if no timer is pending.
   [[nodiscard]] std::optional<base::Instant> next_tick() const;
   [[nodiscard]] const founding::BootstrapStatus& status() const;
   [[nodiscard]] const founding::BootstrapMeta& meta() const { return founding_.meta(); }
-  // As another member of this member's cluster has answered; empty while none has.
+  // Returns the members of this cluster as another member has reported them. The list is empty until another member has
+  // answered.
   [[nodiscard]] std::vector<core::Member> known_members() const;
-  // See RollCallFsm::has_asked_all().
+  // Returns true if this member belongs to a cluster, and its HELLO to every known peer has been answered or has
+  // failed.
   [[nodiscard]] bool has_asked_all() const { return roll_call_ && roll_call_->has_asked_all(); }
-  // A member that has nothing left to tell the other founders.
+  // Returns true if this member belongs to a cluster and has no COMMIT left to send to the other initial members.
   [[nodiscard]] bool is_settled() const { return founding_.is_settled(); }
 
  private:

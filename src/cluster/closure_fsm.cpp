@@ -17,7 +17,8 @@ void ClosureFsm::on_store(base::ClusterId cluster, const StoredClosure& store, s
   if (store.is_closed) {
     if (!note_.is_closed || store.changed_at > note_.as_of) note_ = {cluster, true, store.applied, 0};
   } else if (store.applied <= told_closed_at_) {
-    // The store passes through an open time that a peer has already seen end.
+    // Stay closed to plain text. The store is only replaying a period in which the cluster was open, and a peer has
+    // reported that it was closed later.
     note_ = {cluster, true, told_closed_at_, 0};
   } else if (note_.is_closed || store.changed_at > note_.as_of) {
     note_ = {cluster, false, store.applied, unix_s + stays_open_seconds};
@@ -27,7 +28,8 @@ void ClosureFsm::on_store(base::ClusterId cluster, const StoredClosure& store, s
 
 void ClosureFsm::on_met(base::ClusterId cluster, const net::PeerInfo& peer) {
   if (!cluster.is_zero() && !peer.cluster.is_zero() && peer.cluster != cluster) return;
-  // Unless this member accepts plain text already, it has dialled this peer itself.
+  // A plain-text connection shows that the cluster is open. It can be trusted, because this member either accepts plain
+  // text already or has opened the connection itself.
   if (!peer.is_encrypted) is_known_open_ = true;
   if (!peer.is_encrypted || peer.cluster.is_zero() || peer.closure.as_of.is_zero()) return;
   if (!peer.closure.is_closed) {

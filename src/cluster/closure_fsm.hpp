@@ -1,6 +1,7 @@
-// ClosureFsm: whether a member with credentials still talks to peers in plain text (docs/decisions/0014). The store says
-// whether the cluster is closed. A member whose store is empty or behind hears it earlier from peers that have proved
-// themselves; only its own store opens it again. Pure; owned by the server's gate.
+// ClosureFsm decides whether a member that has TLS credentials still talks to peers in plain text
+// (docs/decisions/0014). A "closed" cluster does not, and the replicated store records whether the cluster is closed. A
+// member whose store is empty or lags behind learns of the closing earlier, from authenticated peers. Only the member's
+// own store can reopen it. The class does no I/O, and the server's gate owns it.
 #pragma once
 
 #include <cstdint>
@@ -10,36 +11,42 @@
 
 namespace whitewater::cluster {
 
-// The time for a rollback, after an operator has opened the cluster.
+// After an operator has reopened the cluster to plain-text peers, it stays open for this long, which leaves time for a
+// rollback.
 inline constexpr std::int64_t stays_open_seconds = 3600;
 
 struct StoredClosure {
   bool is_closed = false;
   base::Index applied{};
-  base::Index changed_at{};  // kv::Store::closure_index
+  base::Index changed_at{};  // The log index at which `is_closed` last changed (kv::Store::closure_index).
 };
 
 class ClosureFsm {
  public:
-  // `cluster`: the one that this member belonged to before it started; zero: none.
+  // `cluster` is the cluster that this member belonged to before this process started, or zero if there was none.
   ClosureFsm(base::ClusterId cluster, runtime::ClosureNote note);
 
   void on_store(base::ClusterId cluster, const StoredClosure& store, std::int64_t unix_s);
   void on_met(base::ClusterId cluster, const net::PeerInfo& peer);
 
   [[nodiscard]] bool is_closed() const { return note_.is_closed; }
-  // A new process takes nobody's word in plain text for it that its cluster is open.
+  // Returns true if this member accepts plain-text connections from peers. A new member refuses them until it knows
+  // that its cluster is open, and does not trust an incoming plain-text connection to tell it so.
   [[nodiscard]] bool accepts_plain() const { return !is_closed() && is_known_open_; }
   [[nodiscard]] bool is_held_open(std::int64_t unix_s) const { return unix_s < note_.open_until_unix_s; }
-  // What this member tells its peers.
+  // Returns what this member reports to its peers about whether the cluster is closed to plain text, and as of which
+  // log index.
   [[nodiscard]] net::Closure closure() const;
-  // To be stored; it changes only when the cluster is closed or opened.
+  // Returns the state that the owner must store on disk. It changes only when the cluster is closed to plain text or
+  // reopened.
   [[nodiscard]] const runtime::ClosureNote& note() const { return note_; }
 
  private:
   runtime::ClosureNote note_;
   base::Index applied_;
-  base::Index told_closed_at_;  // not in the note, or nearly every handshake would write to the disk
+  // The highest log index at which a peer has reported the cluster as closed. It is not part of `note_`, because nearly
+  // every handshake would then cause a disk write.
+  base::Index told_closed_at_;
   bool is_known_open_;
 };
 

@@ -10,10 +10,12 @@ static_assert(kv::command_bytes_max == core::entry_payload_bytes_max);
 static_assert(kv::ordinary_command_bytes_max == core::ordinary_payload_bytes_max);
 
 bool FeatureGate::has_feature(base::NodeId member, base::Feature feature, std::size_t request_bytes) const {
-  // Attributes outlast a rollback, so only a handshake tells what a member knows.
+  // Use the protocol version from the handshake to tell what a member supports. Its published attributes cannot show
+  // that, because they survive a rollback to an older version.
   const bool knows_it = is_in_use(feature) || peers_.last_version_of(member) >= row_of(feature).protocol;
   if (feature != base::Feature::large_entries) return knows_it;
-  // Each member has checked its own limit against its memory and its log when it started.
+  // For large entries, the member's published request size limit must also be high enough. Each member has checked that
+  // limit against its memory and its log at startup.
   const MemberAttributes* row = attributes_.table().find(member);
   if (row == nullptr) return is_in_use(feature);
   return !row->has_started() || (knows_it && row->request_bytes_max >= request_bytes);
@@ -33,14 +35,16 @@ net::Awaitable<LeaseAnswer> FeatureGate::enable(base::Feature feature, std::size
   if (!missing.empty())
     co_return LeaseAnswer{.refusal = base::Errc::unsupported_version, .missing = std::move(missing)};
   if (is_in_use(feature)) co_return LeaseAnswer{};
-  // Nothing is awaited between the check of the members and the proposal.
+  // The coroutine does not suspend between the check of the members above and this proposal, so the membership cannot
+  // change in between.
   const auto raised = co_await replica_.write(net::now(), kv::encode_command(kv::RaiseLevel{row_of(feature).level}));
   co_return LeaseAnswer{base::errc_of(raised.response.error())};
 }
 
 net::Awaitable<std::optional<api::Status>> FeatureGate::require(base::Feature feature, std::size_t request_bytes) {
   if (feature == base::Feature::large_entries) {
-    // A command can be longer than its request. That alone must not make a rollback impossible.
+    // Enable large entries only if the operator has raised max_request_bytes. A command can be longer than its request,
+    // and that alone must not enable a feature that prevents a rollback.
     const bool is_allowed = options_.max_request_bytes > options::ordinary_request_bytes_max;
     if (!is_allowed || request_bytes > options_.max_request_bytes)
       co_return api::to_status(api::Error::request_too_large);
@@ -51,20 +55,22 @@ net::Awaitable<std::optional<api::Status>> FeatureGate::require(base::Feature fe
   } else if (is_in_use(feature)) {
     co_return std::nullopt;
   }
-  // Ordinary clients cause the first level, perhaps at a member that has not met all others yet. So the leader decides.
+  // The leader decides on the first feature level, which enables leases. Ordinary client requests trigger that level,
+  // possibly on a member that has not yet connected to all other members.
   const bool asks_leader = row_of(feature).level == kv::level_leases;
   const base::Duration limit = base::milliseconds(options_.request_timeout_ms);
   const LeaseAnswer answer =
       co_await (asks_leader ? leader_.ask_leader({LeaseStep::enable}, limit) : enable(feature, request_bytes));
   if (answer.refusal == base::Errc::unsupported_version) {
-    // A leader that lacks the feature itself names no members.
+    // If the leader itself does not support the feature, its reply lists no members, so compute the list here.
     const std::string missing = answer.missing.empty() ? members_lacking(feature) : answer.missing;
     co_return api::Status{api::GrpcCode::failed_precondition,
                           std::string(row_of(feature).refusal) + "; still missing: " + missing};
   }
   if (answer.refusal != base::Errc{}) co_return api::to_status(answer.refusal);
   if (is_in_use(feature)) co_return std::nullopt;
-  const auto barrier = co_await replica_.read_barrier();  // the leader has applied it first
+  // The leader has already applied the new feature level. Wait until this member has applied it too.
+  const auto barrier = co_await replica_.read_barrier();
   co_return barrier ? std::nullopt : std::optional(api::to_status(barrier.error()));
 }
 

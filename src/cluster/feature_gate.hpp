@@ -1,5 +1,6 @@
-// FeatureGate: lets a cluster begin to use a feature of base/features.hpp once no member lacks it (docs/decisions/0012).
-// Owned by the server once this process belongs to a cluster; the replica's thread.
+// FeatureGate lets a cluster start using a feature from base/features.hpp once all members support it
+// (docs/decisions/0012). The server owns it once this process belongs to a cluster, and it runs on the replica's
+// thread.
 #pragma once
 
 #include <optional>
@@ -16,16 +17,19 @@ class LeaseQuestions;
 
 class FeatureGate {
  public:
-  // All outlive it.
+  // All arguments must outlive this object.
   FeatureGate(const options::Options& options, runtime::ReplicaLoop& replica, const runtime::Peers& peers,
               AttributeExchange& attributes, LeaseQuestions& leader)
       : options_(options), replica_(replica), peers_(peers), attributes_(attributes), leader_(leader) {}
 
-  // See service::Host.
+  // Enables `feature` if necessary, on behalf of service::Host. Returns nullopt if the feature can be used, and
+  // otherwise the error for the client.
   net::Awaitable<std::optional<api::Status>> require(base::Feature feature, std::size_t request_bytes = 0);
-  // Raises the level unless a member lacks the feature. The answer has the form in which the leader sends it.
+  // Raises the cluster's feature level to that of `feature`, unless some member does not support it. The result is a
+  // LeaseAnswer, so that the leader can send it as its reply to a follower.
   net::Awaitable<LeaseAnswer> enable(base::Feature feature, std::size_t request_bytes = 0);
-  // Their names; empty: none. A member that this process has not met yet counts as lacking it.
+  // Returns the comma-separated names of the members that do not support `feature`, or an empty string if all do. A
+  // member that has not had a handshake with this process yet counts as not supporting it.
   [[nodiscard]] std::string members_lacking(base::Feature feature, std::size_t request_bytes = 0) const;
 
  private:

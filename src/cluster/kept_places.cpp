@@ -17,12 +17,14 @@ net::Awaitable<void> KeptPlaces::run() {
   }
 }
 
-// Nothing is repeated here: a process that was not reached asks again.
+// Sends `joiner` the node id that `member add` has reserved for its address. A failure is not retried here, because the
+// process repeats its request to join.
 net::Awaitable<void> KeptPlaces::assign(core::Member joiner) {
   const auto place = attributes_.place_kept_at(joiner.name, replica_.node());
   if (!place) co_return;
   auto endpoints = co_await peers_.resolve(*place);
-  // An empty disk must never get the id of a voter. A deposed leader may not know that the place has become one.
+  // Confirm the leadership with a read barrier, because an empty disk must never get the id of a voter. A deposed
+  // leader may not know that the reserved id has become a voter.
   if (!endpoints || !co_await replica_.read_barrier()) co_return;
   if (!replica_.replica().is_leader() || attributes_.place_kept_at(joiner.name, replica_.node()) != place) co_return;
   (void)co_await rpc_.call_at(rpc::assign, std::move(*endpoints), joiner.id, encode_assignment(place->id));

@@ -1,5 +1,6 @@
-// KeptPlaces: the leader gives the process that starts at an added member's address the id that `member add` has
-// returned (docs/decisions/0016). Owned by the server once this process belongs to a cluster; the replica's thread.
+// `member add` returns a node id before the new member runs, and reserves that id for the member's address. On the
+// leader, KeptPlaces assigns the reserved id to the process that starts at that address (docs/decisions/0016). The
+// server owns it once this process belongs to a cluster, and it runs on the replica's thread.
 #pragma once
 
 #include <map>
@@ -14,14 +15,15 @@ namespace whitewater::cluster {
 
 class KeptPlaces {
  public:
-  // All references outlive it.
+  // All reference arguments must outlive this object.
   KeptPlaces(net::Executor executor, const AttributeTable& attributes, runtime::ReplicaLoop& replica,
              runtime::Peers& peers, rpc::Client& rpc)
       : attributes_(attributes), replica_(replica), peers_(peers), rpc_(rpc), offered_(std::move(executor)) {}
 
-  // A process without entries asks to join, at the address of a kept place.
+  // Queues the assignment of a reserved node id to `joiner`. Call it when a process with an empty log asks to join from
+  // an address that `member add` has registered.
   void offer(const core::Member& joiner);
-  // Ends only by cancellation.
+  // Sends the queued id assignments until the coroutine is cancelled.
   net::Awaitable<void> run();
 
  private:
@@ -31,7 +33,8 @@ class KeptPlaces {
   runtime::ReplicaLoop& replica_;
   runtime::Peers& peers_;
   rpc::Client& rpc_;
-  std::map<std::string, base::NodeId> joiners_;  // by address
+  // The current node id of each process that waits for its reserved id, keyed by its address.
+  std::map<std::string, base::NodeId> joiners_;
   net::Event offered_;
 };
 

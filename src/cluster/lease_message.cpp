@@ -11,7 +11,8 @@ void write_numbers(base::ByteWriter& writer, const std::vector<std::int64_t>& nu
   for (const std::int64_t number : numbers) writer.u64(static_cast<std::uint64_t>(number));
 }
 
-// The list is the end of its message.
+// Reads a list of numbers that must be the last field of its message. Returns false if the list is too long or
+// truncated, or if bytes follow it.
 bool read_numbers(base::ByteReader& reader, std::vector<std::int64_t>& numbers) {
   const std::size_t count = reader.u16();
   if (count > renewal_leases_max) return false;

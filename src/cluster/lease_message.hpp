@@ -1,5 +1,5 @@
-// What a member asks the leader about leases: one question and its answer on the discovery channel, between members that
-// speak peer protocol 3. Values and a bounded codec. Does not decide anything.
+// This header defines the lease requests that a member sends to the leader, their replies, and a codec with size
+// limits. The messages travel on the discovery channel, between members that speak at least peer protocol 3.
 #pragma once
 
 #include <cstdint>
@@ -12,34 +12,37 @@
 namespace whitewater::cluster {
 
 enum class LeaseStep : std::uint8_t {
-  enable = 1,     // let this cluster use leases, if every member knows them
-  remaining = 2,  // how many seconds does this lease have left?
+  enable = 1,     // Asks the leader to enable leases for the cluster, if every member supports them.
+  remaining = 2,  // Asks the leader how many seconds a lease has left.
 };
 
 struct LeaseQuestion {
   LeaseStep step = LeaseStep::enable;
-  std::int64_t lease = 0;  // for `remaining`
+  std::int64_t lease = 0;  // The id of the lease, if `step` is `remaining`.
   bool operator==(const LeaseQuestion&) const = default;
 };
 
 struct LeaseAnswer {
-  base::Errc refusal{};  // 0: yes, or done
+  base::Errc refusal{};  // The reason why the leader refused the request, or 0 on success.
   std::int64_t seconds = 0;
-  std::string missing{};  // members that do not know leases yet, for people; at most missing_bytes_max
+  // The names of the members that do not support leases yet, for an error message. The text has at most
+  // missing_bytes_max bytes.
+  std::string missing{};
   bool operator==(const LeaseAnswer&) const = default;
 };
 
 inline constexpr std::size_t missing_bytes_max = 2048;
 
-// Since peer protocol 14, a member that cannot apply entries in time has the leader renew its clients' leases.
+// A Renewal asks the leader to renew leases. A member sends it for its clients when it cannot apply entries in time. It
+// exists since peer protocol 14.
 struct Renewal {
-  std::vector<std::int64_t> leases;  // at most renewal_leases_max
+  std::vector<std::int64_t> leases;  // The ids of the leases to renew, at most renewal_leases_max.
   bool operator==(const Renewal&) const = default;
 };
 
 struct RenewalAnswer {
-  base::Errc refusal{};                     // 0: done
-  std::vector<std::int64_t> ttl_seconds{};  // of each lease; 0 where there is none
+  base::Errc refusal{};                     // The reason why the leader refused the renewal, or 0 on success.
+  std::vector<std::int64_t> ttl_seconds{};  // The TTL of each requested lease, or 0 for a lease that does not exist.
   bool operator==(const RenewalAnswer&) const = default;
 };
 
@@ -49,7 +52,8 @@ inline constexpr std::size_t renewal_leases_max = 4096;
 [[nodiscard]] std::string encode(const LeaseAnswer& answer);
 [[nodiscard]] std::string encode(const Renewal& renewal);
 [[nodiscard]] std::string encode(const RenewalAnswer& answer);
-// malformed for whatever is no such message, other messages of the channel included.
+// Each decoder fails with `malformed` unless the bytes are a valid message of its own type. It also rejects the other
+// message types of the same channel.
 [[nodiscard]] base::Result<LeaseQuestion> decode_lease_question(std::string_view bytes);
 [[nodiscard]] base::Result<LeaseAnswer> decode_lease_answer(std::string_view bytes);
 [[nodiscard]] base::Result<Renewal> decode_renewal(std::string_view bytes);

@@ -9,8 +9,10 @@ namespace whitewater::cluster {
 using base::Errc;
 
 namespace {
-// A service notices a removal only by the readiness probe, which may have to fail several times. Until
-// then a pause between two clients proves nothing, so it has to be longer than the delay of a stop.
+// A member that is being removed redirects clients for at least calm_drain_delays and at most drain_delays_max times
+// the drain delay of a normal shutdown. It needs longer because a Kubernetes service notices a removal only through the
+// readiness probe, which may have to fail several times. Until then, a gap between two clients does not prove that no
+// more will arrive.
 constexpr int calm_drain_delays = 3;
 constexpr int drain_delays_max = 10;
 }  // namespace
@@ -51,14 +53,15 @@ LeaveStep LeaveFsm::after(LeaveStep done, base::Instant now) const {
     case LeaveStep::hand_over:
       return is_finished_ ? LeaveStep::remove : LeaveStep::check;
     case LeaveStep::check:
-      // This is the last step at which the member can stay: another one may have failed meanwhile, so that it is
-      // needed.
+      // This is the last point at which the member can cancel its removal. The leader may refuse now because another
+      // member has failed in the meantime, so that this member is needed.
       return is_refused_ ? LeaveStep::stay : LeaveStep::finish;
     case LeaveStep::remove:
       if (is_refused_ || now >= give_up_ + last_news_time) return LeaveStep::give_up;
       return LeaveStep::hand_over;
     default:
-      // This member may have been elected while it served its clients.
+      // Transfer the leadership again after `finish`, because this member may have been elected while it answered its
+      // last clients.
       return LeaveStep::hand_over;
   }
 }
@@ -67,7 +70,8 @@ void LeaveFsm::on_answer(const base::Result<void>& answer) {
   WW_ASSERT(step_ == LeaveStep::check || step_ == LeaveStep::remove);
   if (step_ == LeaveStep::remove) {
     is_removed_ |= answer.has_value();
-    is_refused_ = answer.has_error() && answer.error() == Errc::no_voters;  // it is the last voter, and will stay so
+    // Only `no_voters` is a final refusal: this member is the last voter, so a retry cannot succeed.
+    is_refused_ = answer.has_error() && answer.error() == Errc::no_voters;
   } else {
     is_refused_ = answer.has_error() && !is_unheard(answer.error());
   }

@@ -1,7 +1,10 @@
-// LeaveFsm: the order in which a member leaves that is removed by command (docs/decisions/0009). Its clients come
-// first: it refuses no connection before the leader agrees to the removal, and leaves the configuration only when every
-// request is answered, because a removed member gets no results for proposals that it forwarded. Pure: time and answers
-// come in, the next step comes out, and the loop around it (server/ending.cpp) carries it out. The replica's thread.
+// LeaveFsm orders the steps by which a member leaves the cluster when an operator removes it (docs/decisions/0009). The
+// order protects the member's clients. The member refuses no connection until the leader has agreed to the removal. It
+// leaves the configuration only after it has answered every request, because a removed member gets no results for the
+// proposals that it has forwarded.
+//
+// The class does no I/O. It takes the time and the leader's replies and returns the next step, which server/ending.cpp
+// carries out. It runs on the replica's thread.
 #pragma once
 
 #include <cstdint>
@@ -13,32 +16,35 @@
 namespace whitewater::cluster {
 
 enum class LeaveStep : std::uint8_t {
-  turn_away,  // fail the readiness probe; each answer tells its client to connect elsewhere. Lasts at least `limit`
-  hand_over,  // the leadership, if this member has it
-  check,      // ask the leader whether it would still remove this member
-  stay,       // it would not: serve again. The last step
-  finish,     // accept no connection any more, and answer the requests that run
-  remove,     // ask the leader to remove this member
-  end,        // removed, and every request is answered. The last step
-  give_up,    // no leader has removed this member in time. The last step
+  // Fail the readiness probe, and tell clients in each response to connect elsewhere. This step lasts at least
+  // LeaveAction::limit.
+  turn_away,
+  hand_over,  // Transfer the leadership, if this member is the leader.
+  check,      // Ask the leader whether it would still accept the removal of this member.
+  stay,       // Serve clients again, because the leader would refuse the removal. This is a final step.
+  finish,     // Stop accepting connections, and answer the requests that are in progress.
+  remove,     // Ask the leader to remove this member.
+  end,        // The member is removed and has answered every request. This is a final step.
+  give_up,    // No leader has removed this member in time. This is a final step.
 };
 
 struct LeaveAction {
   LeaveStep step = LeaveStep::turn_away;
-  base::Duration limit{0};    // for the step; at least 1 ms
-  base::Duration longest{0};  // turn_away: at most this, if clients still come
+  base::Duration limit{0};    // The time allotted to the step, which is at least 1 ms.
+  base::Duration longest{0};  // The time up to which `turn_away` is extended while clients keep arriving.
 };
 
 class LeaveFsm {
  public:
-  // `limit`: of the command, for everything until the removal. `drain_delay`: until clients stop coming.
+  // `limit` is the timeout of the remove command, and covers all steps up to the removal. `drain_delay` is the time
+  // that it takes until clients stop arriving.
   LeaveFsm(base::Instant now, base::Duration limit, base::Duration drain_delay);
 
-  // What to do now. Called again when that is done.
+  // Returns the step to carry out now. Call it again when that step is complete.
   [[nodiscard]] LeaveAction next(base::Instant now);
-  // Of the leader, to `check` or `remove`. A leader that was not heard has refused nothing.
+  // Takes the leader's reply to the `check` or `remove` step. A missing reply does not count as a refusal.
   void on_answer(const base::Result<void>& answer);
-  // This member is removed, at its own request or without it.
+  // Records that this member has been removed from the cluster, whether or not it requested that itself.
   void on_removed() { is_removed_ = true; }
 
  private:
@@ -50,14 +56,16 @@ class LeaveFsm {
   LeaveStep step_ = LeaveStep::turn_away;
   bool has_begun_ = false;
   bool is_refused_ = false;
-  bool is_finished_ = false;  // no client is connected any more
+  bool is_finished_ = false;  // True once the `finish` step is complete, so no client is connected any more.
   bool is_removed_ = false;
 };
 
-// The leader was not asked, or has not answered: it is away, or of a version that does not know the question.
+// Returns true if the error `refusal` only means that the leader gave no decision, because it is unreachable or runs a
+// version that does not know the request.
 [[nodiscard]] bool is_unheard(boost::system::error_code refusal);
 
-// How long a member that accepts no connection any more goes on asking for its removal after its time is over.
+// The grace period for which a member that has stopped accepting connections keeps requesting its removal after the
+// command's timeout has expired.
 inline constexpr base::Duration last_news_time = base::seconds(5);
 
 }  // namespace whitewater::cluster

@@ -13,7 +13,8 @@ auto content_of(const MemberAttributes& row) {
   return std::tie(row.name, row.peer_urls, row.client_urls, row.request_bytes_max);
 }
 
-// The content breaks a tie, so that two updates at the same time end the same on every member.
+// Returns true if `a` is a newer version than `b`. The content breaks a tie, so that all members pick the same one of
+// two concurrent updates.
 bool is_newer(const MemberAttributes& a, const MemberAttributes& b) {
   return std::tuple(a.incarnation, a.edit, content_of(a)) > std::tuple(b.incarnation, b.edit, content_of(b));
 }
@@ -32,7 +33,8 @@ bool AttributeTable::merge_one(const MemberAttributes& told) {
     return true;
   }
   const MemberAttributes before = *row;  // NOLINT(performance-unnecessary-copy-initialization): the row changes below
-  // This member runs on an older copy of its disk. What it says now has to win over what a forgotten run has said.
+  // If a peer has a newer row that this member once published itself, this member runs on an older copy of its disk.
+  // Its current attributes must win, so they get a higher incarnation than that row.
   const bool is_of_forgotten_run =
       told.id == self_ && is_newer(told, before) &&
       (told.incarnation != before.incarnation || told.edit == 0 || told.client_urls != before.client_urls);
@@ -49,7 +51,8 @@ bool AttributeTable::merge_one(const MemberAttributes& told) {
 bool AttributeTable::merge(const std::vector<MemberAttributes>& told, const core::Configuration& configuration) {
   bool has_changed = false;
   for (const MemberAttributes& row : told) has_changed = merge_one(row) || has_changed;
-  // Only a full table drops rows: a member that catches up passes through old configurations.
+  // Drop the rows of non-members only when the table is full. A member that is catching up passes through old
+  // configurations, which may lack current members.
   while (rows_.size() > attributes_max) {
     const auto oldest = std::ranges::find_if(
         rows_, [&](const MemberAttributes& row) { return row.id != self_ && !configuration.contains(row.id); });

@@ -1,6 +1,6 @@
-// What MemberList tells of each member beside its id and its vote: its name and its URLs (docs/decisions/0016). Members
-// exchange these outside of Raft, and the newest version wins. Nothing that Raft's safety needs is among them. Pure;
-// AttributeExchange owns the table, and writes and sends it.
+// A member's attributes are its name and its URLs, which MemberList returns along with its id and its role
+// (docs/decisions/0016). Members exchange attributes outside of Raft, and the newest version wins. Raft's safety does
+// not depend on them. This code does no I/O. AttributeExchange owns the table, stores it and sends it to peers.
 #pragma once
 
 #include <cstdint>
@@ -15,32 +15,37 @@ namespace whitewater::cluster {
 
 struct MemberAttributes {
   base::NodeId id;
-  base::Incarnation incarnation{};  // of the run that published them; zero: the member has not started
-  std::uint32_t edit = 0;           // counts `member update` since then
+  // The incarnation of the process that published these attributes, or zero if the member has never started.
+  base::Incarnation incarnation{};
+  std::uint32_t edit = 0;  // The number of `member update` commands since the member published these attributes.
   std::string name{};
   std::vector<std::string> peer_urls{};
-  std::vector<std::string> client_urls{};  // one without a scheme takes both TLS and plain text
-  bool is_to_vote = false;                 // added as a voter; stays set for good
-  std::uint32_t request_bytes_max = 0;     // its max_request_bytes
+  // The URLs at which the member serves clients. A URL without a scheme accepts both TLS and plain text.
+  std::vector<std::string> client_urls{};
+  bool is_to_vote = false;              // True if the operator added this member as a voter. The flag is never cleared.
+  std::uint32_t request_bytes_max = 0;  // The value of the member's max_request_bytes option.
   bool operator==(const MemberAttributes&) const = default;
 
   [[nodiscard]] bool has_started() const { return !incarnation.is_zero(); }
 };
 
-// Attributes come before the configuration that names their member, so the table has a few rows more.
+// The maximum number of rows in the attribute table. It exceeds the maximum number of members, because a member's
+// attributes arrive before the configuration that contains it.
 inline constexpr std::size_t attributes_max = core::configuration_members_max + 4;
 
 class AttributeTable {
  public:
   AttributeTable(const MemberAttributes& own, const std::vector<MemberAttributes>& stored);
 
-  // True if more than a version has changed.
+  // Merges the rows in `told` into the table, keeping the newer version of each. Returns true if the table has changed,
+  // but not if a row with the same content merely got a newer version.
   bool merge(const std::vector<MemberAttributes>& told, const core::Configuration& configuration);
 
-  // Null if nothing is known. Valid until the next merge().
+  // Returns the attributes of member `id`, or null if they are unknown. The pointer is valid until the next merge().
   [[nodiscard]] const MemberAttributes* find(base::NodeId id) const;
   [[nodiscard]] const std::vector<MemberAttributes>& all() const { return rows_; }
-  // The learner that was added at this address, if no process has ever run under its id.
+  // Returns the learner that `member add` has created for `address`, provided that no process has ever run under its
+  // id.
   [[nodiscard]] std::optional<core::Member> place_kept_at(const std::string& address, const core::Node& node) const;
   [[nodiscard]] std::set<base::NodeId> added_as_voters() const;
 
@@ -48,7 +53,8 @@ class AttributeTable {
   bool merge_one(const MemberAttributes& told);
 
   base::NodeId self_;
-  std::vector<MemberAttributes> rows_;  // in the order in which they were first heard of
+  // The attributes of each member, in the order in which the members were first seen.
+  std::vector<MemberAttributes> rows_;
 };
 
 }  // namespace whitewater::cluster

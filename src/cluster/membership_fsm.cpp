@@ -23,15 +23,17 @@ PeerAction MembershipFsm::on_peer_seen(base::Instant now, const core::Node& node
   autopilot_.on_heard(peer.node_id, peer.incarnation);
   removal_.on_told(now, node, {peer.node_id, peer.name, peer.commit, peer.members});
   if (node.configuration().contains(peer.node_id)) return PeerAction::note_address;
-  // A peer that has committed nothing waits to be added. A peer with a commit index is a former member: do not add it
-  // again. It learns of its removal by RemovalFsm.
+  // A peer whose commit index is zero is waiting to be added. A peer with a higher commit index is a former member and
+  // must not be added again. Its own RemovalFsm detects that it was removed.
   if (!peer.commit.is_zero() || !may_join(peer, protocol_needed)) return PeerAction::none;
   return on_joiner(now, node, {peer.node_id, peer.advertise});
 }
 
 PeerAction MembershipFsm::on_joiner(base::Instant now, const core::Node& node, const core::Member& joiner) {
   const auto protocol = joiner_protocols_.find(joiner.id);
-  const bool is_met = protocol != joiner_protocols_.end();  // it says HELLO every second
+  // If the joiner's protocol version is not known yet, the assignment of a reserved id can wait for its next HELLO,
+  // which comes every second.
+  const bool is_met = protocol != joiner_protocols_.end();
   const bool may_take_id = !is_met || protocol->second >= rpc::assign.protocol;
   if (may_take_id && attributes_.place_kept_at(joiner.name, node)) {
     return is_met ? PeerAction::offer_place : PeerAction::none;
@@ -43,7 +45,9 @@ PeerAction MembershipFsm::on_joiner(base::Instant now, const core::Node& node, c
 bool MembershipFsm::may_join(const founding::PeerInfo& peer, std::uint16_t protocol_needed) {
   if (protocol_needed == net::protocol_version_min) return true;
   const auto protocol = joiner_protocols_.find(peer.node_id);
-  if (protocol == joiner_protocols_.end()) return false;  // it says HELLO every second
+  // The peer's protocol version is not known yet. It is checked again at the peer's next HELLO, which comes every
+  // second.
+  if (protocol == joiner_protocols_.end()) return false;
   if (protocol->second >= protocol_needed) return true;
   warn_once(peer.name + " cannot join: it speaks peer protocol " + std::to_string(protocol->second) +
                 ", and this cluster uses what members know from " + std::to_string(protocol_needed) +
@@ -55,8 +59,8 @@ bool MembershipFsm::may_join(const founding::PeerInfo& peer, std::uint16_t proto
 void MembershipFsm::on_departures(base::Instant now, const core::Node& node,
                                   const std::vector<core::Departure>& departures) {
   for (const core::Departure& departure : departures) {
-    // Others may still pass on the good-bye of this member's earlier run. Nothing would ever clear that here, because a
-    // member has no handshake with itself.
+    // Ignore a departure of this member itself, which peers may still relay from its previous run. Only a handshake
+    // clears a departure, and a member has no handshake with itself.
     if (departure.node != node.id()) autopilot_.on_departure(departure);
   }
   note_leaving(now);

@@ -1,7 +1,9 @@
-// MembershipFsm: what a member makes of the processes that it hears. Decides which of them may ask to join, feeds
-// AutopilotFsm and RemovalFsm, and notes who is leaving. Pure: handshakes, HELLOs, good-byes and time come in; a change
-// to propose, the leaving members and warnings come out. Owned by Membership or the simulator; the replica's thread. Proposes
-// nothing itself.
+// MembershipFsm processes what a member hears from other processes. It decides which of them may ask to join, feeds
+// AutopilotFsm and RemovalFsm, and tracks which members are stopping.
+//
+// The class does no I/O. Its inputs are handshakes, HELLO and GOODBYE messages, and the time. Its outputs are a
+// configuration change for the owner to propose, the stopping members, and warnings. Membership or the simulator owns
+// it and uses it on the replica's thread.
 #pragma once
 
 #include <cstdint>
@@ -19,36 +21,38 @@
 
 namespace whitewater::cluster {
 
-// What the owner is to do about a process that has said HELLO.
+// The action that the owner of MembershipFsm must take for a process that has sent or answered a HELLO.
 enum class PeerAction : std::uint8_t {
   none,
-  note_address,  // it is a member
-  offer_place,   // it waits at the address of a place that `member add` has kept
+  note_address,  // The process is a member, so record its address.
+  offer_place,   // The process waits at an address that `member add` has registered, so assign it the reserved node id.
 };
 
 class MembershipFsm {
  public:
-  // `attributes` outlives it.
+  // `attributes` must outlive this object.
   MembershipFsm(const AutopilotOptions& options, SlotOf slot_of, const AttributeTable& attributes)
       : autopilot_(options, std::move(slot_of)), attributes_(attributes) {}
 
-  // An accepted handshake, and the peer protocol that it has agreed on.
+  // Records an accepted handshake with `peer`. `protocol` is the peer protocol version that both sides have agreed on.
   void on_handshake(const core::Node& node, base::NodeId peer, base::Incarnation incarnation, std::uint16_t protocol);
-  // A peer said HELLO, or answered one. `protocol_needed`: the oldest peer protocol that a member may speak here.
+  // Handles a peer that has sent or answered a HELLO. `protocol_needed` is the oldest peer protocol version that a
+  // member of this cluster may speak.
   [[nodiscard]] PeerAction on_peer_seen(base::Instant now, const core::Node& node, const founding::PeerInfo& peer,
                                         base::ClusterId cluster, std::uint16_t protocol_needed);
-  // A member has said good-bye, and named others that it knows to be away.
+  // Handles a GOODBYE from another member. `departures` lists that member and the others that it knows to have stopped.
   void on_departures(base::Instant now, const core::Node& node, const std::vector<core::Departure>& departures);
-  // This member says good-bye.
+  // Records that this member itself is stopping and sends GOODBYE.
   void on_own_departure(base::Instant now, const core::Departure& departure);
-  // What to propose now. Call it several times a second.
+  // Returns the configuration change to propose now, if any. Call it several times a second.
   [[nodiscard]] std::optional<AutopilotDecision> on_look(base::Instant now, const core::Node& node);
 
-  // Members that have said good-bye and are not back. The replica needs them after on_look() and after each good-bye.
+  // Returns the members that have sent GOODBYE and have not returned. Pass them to the replica after on_look() and
+  // after each GOODBYE.
   [[nodiscard]] std::set<base::NodeId> leaving() const;
-  // How long ago this member said good-bye, if it is not back; nothing for any other.
+  // Returns how long ago `node` sent GOODBYE. Returns nullopt if it has sent none, or has returned since.
   [[nodiscard]] std::optional<base::Duration> stopped_for(base::Instant now, base::NodeId node) const;
-  // For the log. A warning that stays the same is given once.
+  // Returns and clears the warnings for the log. A warning that stays the same is returned only once.
   [[nodiscard]] std::vector<std::string> take_warnings() { return std::exchange(warnings_, {}); }
 
   [[nodiscard]] AutopilotFsm& autopilot() { return autopilot_; }
@@ -57,7 +61,7 @@ class MembershipFsm {
 
  private:
   [[nodiscard]] PeerAction on_joiner(base::Instant now, const core::Node& node, const core::Member& joiner);
-  // False for a process that does not know all that this cluster uses.
+  // Returns true if `peer` is known to speak a peer protocol that supports all features that this cluster uses.
   [[nodiscard]] bool may_join(const founding::PeerInfo& peer, std::uint16_t protocol_needed);
   void note_leaving(base::Instant now);
   void warn_once(const std::string& warning, std::string& last);
@@ -65,7 +69,8 @@ class MembershipFsm {
   AutopilotFsm autopilot_;
   RemovalFsm removal_;
   const AttributeTable& attributes_;
-  std::map<base::NodeId, std::uint16_t> joiner_protocols_;  // that processes outside the configuration speak
+  // The peer protocol version of each process that has connected but is not in the configuration.
+  std::map<base::NodeId, std::uint16_t> joiner_protocols_;
   std::map<base::NodeId, base::Instant> stopped_since_;
   std::vector<std::string> warnings_;
   std::string autopilot_warning_;

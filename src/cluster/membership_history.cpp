@@ -102,7 +102,8 @@ std::optional<std::uint32_t> MembershipHistory::lowest_ordinal(std::string_view 
   return lowest;
 }
 
-// The file may grow to twice what is kept before it is written anew.
+// Appends `event` to the history file. When the file exceeds twice history_events_max lines, it is rewritten with only
+// the retained events.
 void MembershipHistory::append(const MembershipEvent& event) {
   if (path_.empty()) return;
   if (++lines_in_file_ > 2 * history_events_max) return rewrite();

@@ -1,6 +1,7 @@
-// MembershipHistory: what changed in the membership, when and why, as this member has applied it: a bounded file of
-// JSON lines in the data directory, for `whitewater membership history` and for people. Owned by Membership; reactor
-// thread. Nothing depends on it: a line that was lost or cannot be read is left out.
+// MembershipHistory records the membership changes that this member has applied, each with its time and reason. It
+// keeps them as JSON lines in a file of limited size in the data directory, for `whitewater membership history` and for
+// operators. Correctness does not depend on the file, so a lost or unreadable line is skipped. Membership owns this
+// class and uses it on the reactor thread.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,8 @@ namespace whitewater::cluster {
 
 using status::MembershipEvent;
 
-// What is different, member by member, in the order of ids; a joint configuration counts as what it will end in.
+// Returns one event for each member that differs between the two configurations, ordered by id, with the removals last.
+// A joint configuration is treated as the configuration that it leads to.
 [[nodiscard]] std::vector<MembershipEvent> changes_between(const core::Configuration& before,
                                                            const core::Configuration& after);
 
@@ -33,18 +35,22 @@ class MembershipHistory {
   // synchronously on the caller's thread.
   explicit MembershipHistory(std::string path, Writer writer = [](const Write& write) { write(); });
 
-  // The configuration that the store held when this process began or a snapshot brought.
+  // Sets the configuration with which the next change is compared. Call it with the store's configuration at startup
+  // and after a snapshot was installed.
   void on_base(core::Configuration configuration) { last_ = std::move(configuration); }
-  // Returns what is new; nothing for a joint configuration, whose changes count once it is left, and for entries that
-  // are applied again after a restart.
+  // Records an applied configuration and returns the new events. It returns none for a joint configuration, whose
+  // changes are recorded when the cluster leaves it. It also returns none for an entry that is applied again after a
+  // restart.
   std::vector<MembershipEvent> on_configuration(const replica::AppliedConfiguration& applied,
                                                 std::int64_t unix_seconds);
 
-  // When this member lost its vote, or joined without one, in seconds since 1970; 0: no event tells.
+  // Returns the Unix time in seconds at which member `id` was last demoted or joined as a learner. Returns 0 if the
+  // history has no such event.
   [[nodiscard]] std::int64_t without_vote_since(std::uint64_t id) const;
-  // The lowest ordinal of all members that ever had this stem; nothing: none had an ordinal.
+  // Returns the lowest ordinal among all members in the history that are named `<stem>-<ordinal>`, or nullopt if there
+  // is no such member.
   [[nodiscard]] std::optional<std::uint32_t> lowest_ordinal(std::string_view stem) const;
-  // Oldest first, at most history_events_max.
+  // Returns the recorded events, oldest first. There are at most history_events_max.
   [[nodiscard]] const std::deque<MembershipEvent>& events() const { return events_; }
 
  private:

@@ -5,9 +5,11 @@
 namespace whitewater::cluster {
 namespace {
 
-// A leader that has this member in its configuration calls it several times a second.
+// A member that hears from no leader for this long may conclude that it is not in the leader's configuration. A leader
+// contacts all its members several times a second.
 constexpr base::Duration silence_min = base::seconds(10);
-// A process that did not look for longer did not listen either: it was suspended, or its clock jumped.
+// A longer gap between two calls of on_look() means that the process was suspended or that its clock jumped. It could
+// not hear a leader during that gap, so the time without a leader is counted anew.
 constexpr base::Duration look_gap_max = base::seconds(1);
 
 }  // namespace
@@ -16,9 +18,12 @@ void RemovalFsm::on_base(const core::Node& node, const core::Configuration& conf
   was_member_ = configuration.contains(node.id());
 }
 
-// Only a leader that removes itself applies its own removal: nobody sends that entry to a follower that it removes. A
-// follower that applies it was added again since, and gets the whole log. It may fetch that without a leader, so only
-// its vote for itself tells a former leader. A candidate has that too, but its log names it.
+// Detects a removal from this member's own log, which is valid only for a leader that has removed itself. A removed
+// follower is never sent the entry that removes it. If a follower does apply that entry, it has been added again since,
+// and is replaying the whole log.
+//
+// A follower may fetch that log while there is no leader, so a former leader can only be recognized by its vote for
+// itself. A candidate has also voted for itself, but its latest configuration contains it.
 void RemovalFsm::on_applied(const core::Node& node, const core::Configuration& configuration) {
   const bool is_member = configuration.contains(node.id());
   const bool is_removed = was_member_ && !is_member && !configuration.is_joint();
@@ -38,9 +43,9 @@ void RemovalFsm::on_look(base::Instant now, const core::Node& node) {
   }
 }
 
-// This member was removed if the other one has committed at least the configuration that named it, and the other one's
-// own does not name it any more. After a restart the configuration may come from the log alone, until a leader tells
-// what of it is committed.
+// Detects a removal from a peer's HELLO. This member was removed if the peer's commit index has reached this member's
+// latest configuration, and the peer's configuration does not contain this member. After a restart, this member's
+// configuration may come from its log alone, until a leader reports how much of that log is committed.
 void RemovalFsm::on_told(base::Instant now, const core::Node& node, const CommittedMembers& told) {
   if (told.members.empty() || told.commit < node.configuration_index()) return;
   const bool names_self = std::any_of(told.members.begin(), told.members.end(),
@@ -50,12 +55,15 @@ void RemovalFsm::on_told(base::Instant now, const core::Node& node, const Commit
   if (was_named || is_forgotten(now, node, told)) how_ = told.name + " says so";
 }
 
-// A leader sends its log or a snapshot to a new member before the entry that adds this member is committed. If another
-// leader replaces that entry, the new member holds entries, and no configuration has ever named it. The same is true of
-// a member that has applied its removal and was restarted before it could end. A leader takes in only members without
-// entries, so this one has to begin anew.
-// The entry that names it may still be on its way. So it waits until no leader has called it for a while although most
-// members are there, which means that they have a leader.
+// Returns true if this member holds log entries, but the cluster does not know it as a member. It then has to start
+// over, because a leader only adds members with an empty log.
+//
+// This can happen because a leader sends its log or a snapshot to a new member before the entry that adds the member is
+// committed. If another leader overwrites that entry, no configuration has ever contained the member. It also happens
+// to a member that applied its removal and was restarted before it could exit.
+//
+// The entry that adds this member may still be in flight. The function therefore waits until no leader has contacted
+// this member for silence_min although most members answer, which implies that they have a leader.
 bool RemovalFsm::is_forgotten(base::Instant now, const core::Node& node, const CommittedMembers& told) {
   if (node.log().last_index().is_zero() || !without_leader_since_) return false;
   if (told.commit < node.known_committed()) return false;

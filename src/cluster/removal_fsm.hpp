@@ -1,6 +1,7 @@
-// RemovalFsm: how a member learns that it does not belong to its cluster any more. Its own log tells it, or another
-// member that has committed a newer configuration. Pure: configurations, answers to HELLO and time come in; the reason
-// comes out, and the owner ends the member. Owned by MembershipFsm; the replica's thread.
+// RemovalFsm detects that this member has been removed from its cluster. It learns that either from this member's own
+// log, or from another member that has committed a newer configuration. The class does no I/O. It takes configurations,
+// HELLO answers and the time, and reports how it detected the removal. The owner then stops the member. MembershipFsm
+// owns this class and uses it on the replica's thread.
 #pragma once
 
 #include <optional>
@@ -12,35 +13,38 @@
 
 namespace whitewater::cluster {
 
-// What another member of the same cluster says in HELLO.
+// The committed configuration that another member of the same cluster reports in HELLO.
 struct CommittedMembers {
   base::NodeId from;
   std::string name;
   base::Index commit;
-  std::vector<core::Member> members;  // of the configuration at `commit`; empty: it does not know one
+  // The members of the configuration at index `commit`. The list is empty if the sender knows no configuration.
+  std::vector<core::Member> members;
 };
 
 class RemovalFsm {
  public:
-  // The configuration that the store held when this process began, or that a snapshot has brought.
+  // Takes the store's configuration at startup, or after a snapshot was installed.
   void on_base(const core::Node& node, const core::Configuration& configuration);
-  // A configuration of the log was applied.
+  // Takes a configuration entry of the log that has just been applied.
   void on_applied(const core::Node& node, const core::Configuration& configuration);
-  // Call it several times a second.
+  // Tracks how long this member has been without a leader. Call it several times a second.
   void on_look(base::Instant now, const core::Node& node);
   void on_told(base::Instant now, const core::Node& node, const CommittedMembers& told);
 
-  // How this member has learned of its removal; empty while it belongs to the cluster, as far as it knows.
+  // Returns a text that says how this member learned of its removal. It is empty as long as no removal has been
+  // detected.
   [[nodiscard]] const std::string& how() const { return how_; }
 
  private:
   [[nodiscard]] bool is_forgotten(base::Instant now, const core::Node& node, const CommittedMembers& told);
 
   std::string how_;
-  bool was_member_ = false;  // the last applied configuration has named this member
+  bool was_member_ = false;  // True if the last applied configuration contained this member.
   std::optional<base::Instant> looked_at_;
   std::optional<base::Instant> without_leader_since_;
-  std::set<base::NodeId> strangers_;  // members that have answered since then, and that do not know this one
+  // The members that have reported a configuration without this member since `without_leader_since_`.
+  std::set<base::NodeId> strangers_;
 };
 
 }  // namespace whitewater::cluster

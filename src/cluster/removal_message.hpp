@@ -1,5 +1,6 @@
-// How a member that is removed by command leaves (docs/decisions/0009): one question and its answer on the discovery
-// channel, between members that speak peer protocol 2. Values and a bounded codec. Does not decide anything.
+// This header defines the request and the reply by which members coordinate a removal that an operator has ordered
+// (docs/decisions/0009), and their codec. The messages travel on the discovery channel, between members that speak at
+// least peer protocol 2.
 #pragma once
 
 #include <cstdint>
@@ -13,20 +14,23 @@
 namespace whitewater::cluster {
 
 enum class RemovalStep : std::uint8_t {
-  check = 1,   // to the leader: would the removal be accepted? Changes nothing
-  leave = 2,   // to the member that is to go: finish your clients' requests within `limit`, then ask for your removal
-  remove = 3,  // to the leader, from the member that is to go: it serves no client any more
+  check = 1,  // Asks the leader whether it would accept the removal. This changes nothing.
+  // Tells the member that is being removed to finish its clients' requests within `limit`, and then to request its
+  // removal.
+  leave = 2,
+  remove = 3,  // Asks the leader to remove the sender, which no longer serves any client.
 };
 
 struct Removal {
   RemovalStep step = RemovalStep::check;
-  base::NodeId node;        // the member that is to go
-  base::Duration limit{0};  // in whole milliseconds, at most removal_limit_max
+  base::NodeId node;  // The member that is being removed.
+  // The time limit for the removal. It is sent in whole milliseconds and is at most removal_limit_max.
+  base::Duration limit{0};
   bool operator==(const Removal&) const = default;
 };
 
 struct RemovalReply {
-  base::Errc refusal{};  // 0: yes, or done
+  base::Errc refusal{};  // The reason why the receiver refused the request, or 0 on success.
   bool operator==(const RemovalReply&) const = default;
 };
 
@@ -34,7 +38,8 @@ inline constexpr base::Duration removal_limit_max = base::seconds(3600);
 
 [[nodiscard]] std::string encode(const Removal& removal);
 [[nodiscard]] std::string encode(const RemovalReply& reply);
-// malformed for whatever is no such message, other bootstrap messages included.
+// Each decoder fails with `malformed` unless the bytes are a valid message of its own type. It also rejects the other
+// bootstrap messages.
 [[nodiscard]] base::Result<Removal> decode_removal(std::string_view bytes);
 [[nodiscard]] base::Result<RemovalReply> decode_removal_reply(std::string_view bytes);
 

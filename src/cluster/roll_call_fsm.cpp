@@ -15,19 +15,23 @@ using founding::PeerInfo;
 
 namespace {
 
-constexpr base::Duration ask_interval = base::seconds(1);        // not in the configuration, or a member is silent
-constexpr base::Duration ask_interval_calm = base::seconds(10);  // fixed, without jitter: a handful of messages
+// The interval between HELLO requests while this member is not in the configuration, a member is silent, there is no
+// leader, or a second cluster answers.
+constexpr base::Duration ask_interval = base::seconds(1);
+// The interval between HELLO requests in a healthy cluster. It needs no jitter, because only a few messages are sent.
+constexpr base::Duration ask_interval_calm = base::seconds(10);
 constexpr base::Duration answered_keep = base::seconds(60);
 constexpr base::Duration other_cluster_keep = 6 * ask_interval_calm;
-constexpr std::size_t clusters_max = 8;  // other clusters that are remembered
+constexpr std::size_t clusters_max = 8;  // The maximum number of other clusters that this member remembers.
 
 std::string_view domain_of(std::string_view host) {
   const auto dot = host.find('.');
   return dot == std::string_view::npos ? std::string_view() : host.substr(dot + 1);
 }
 
-// A cluster that has held data counts as one with data for good. It has one time of founding, which not every member
-// knows.
+// Merges one member's report about a cluster into the facts collected so far. Once any member has reported data, the
+// cluster permanently counts as holding data. The first known bootstrap time is kept, because a cluster has only one
+// and not every member knows it.
 void merge(founding::ClusterFacts& into, const founding::ClusterFacts& from) {
   if (!from.is_stated) return;
   into.is_stated = true;
@@ -112,7 +116,7 @@ bool RollCallFsm::on_reply(base::Instant now, std::uint64_t exchange_id, const f
   return true;
 }
 
-// Nothing to repeat here: a member asks again at its next turn.
+// A failed HELLO needs no retry here, because the next interval sends a new one.
 bool RollCallFsm::on_exchange_failed(std::uint64_t exchange_id) { return pending_.erase(exchange_id) != 0; }
 
 bool RollCallFsm::on_reached_itself(std::uint64_t exchange_id) {
@@ -123,8 +127,8 @@ bool RollCallFsm::on_reached_itself(std::uint64_t exchange_id) {
   return true;
 }
 
-// The other cluster's member takes this one for a member of its own cluster. Ask soon, to find out which of the two
-// clusters stays.
+// A member of another cluster has mistaken this member for one of its own. Send HELLO soon, to find out which of the
+// two clusters takes precedence.
 void RollCallFsm::on_member_heard(base::ClusterId cluster_id) {
   if (cluster_id != self_.cluster_id && !other_clusters_.contains(cluster_id)) is_ask_wanted_ = true;
 }
@@ -148,7 +152,8 @@ void RollCallFsm::on_answer(base::Instant now, const base::HostPort& address, co
   if (is_configured) answered_[address] = now;
 }
 
-// Includes what other members have told, because a joiner does not know yet what its cluster holds.
+// Returns the facts about this member's cluster. They include what other members have reported, because a member that
+// has just joined does not know yet what data its cluster holds.
 founding::ClusterFacts RollCallFsm::own_facts() const {
   founding::ClusterFacts facts{true, view_.has_data, options_.founded_at, options_.is_rebuilt};
   facts.has_leader = view_.is_in_configuration && !view_.is_without_leader;
@@ -164,14 +169,16 @@ bool RollCallFsm::is_only_member() const {
   return members.size() == 1 && members.front().id == self_.node_id;
 }
 
-// True only if discovery names the sender, at the address that it advertises. Pods' addresses are used again, so a
-// member of another release may speak from an old address of this pod, or this pod may have an old one of that release.
+// Returns true if the peer that sent `info` belongs to the same service as this member. Discovery must list the peer at
+// its advertised address. Merely being in contact proves nothing, because pod addresses are reused. A member of another
+// Helm release may have an old address of this pod, or this pod may have an old address of that release.
 bool RollCallFsm::is_of_this_service(const PeerInfo& info) const {
   const auto address = base::parse_host_port(info.advertise);
   if (!address || info.token != self_.token) return false;
   if (const auto known = book_.discovered.find(*address); known != book_.discovered.end())
     return known->second.is_current;
-  // A restore may have left this member a list of itself alone. Listed addresses are chosen by people and not used again.
+  // After a restore, this member's list of peers may contain only itself. Accept a peer whose configuration contains
+  // this member's address, because listed addresses are chosen by operators and are not reused.
   if (book_.is_list && options_.is_restored && is_only_member() &&
       std::ranges::find(info.members, self_.advertise, &core::Member::name) != info.members.end()) {
     return true;
@@ -198,21 +205,23 @@ void RollCallFsm::note_other_cluster(base::Instant now, const PeerInfo& info) {
   if (other.who.empty()) other.who = info.name + " at " + info.advertise;
   other.heard_at = now;
   if (other.addresses.size() < core::configuration_members_max) other.addresses.insert(info.advertise);
-  // A joiner that waits to be added does not prove that its cluster still exists.
+  // Ignore a peer that reports no members. It is still waiting to be added, and does not prove that its cluster still
+  // exists.
   if (!info.members.empty() && is_of_this_service(info)) {
     other.rival_at = now;
     merge(other.facts, info.cluster);
     other.facts.is_lone = founding::facts_of(info).is_lone;
-    // Both sides remember a leader for as long as they hear of each other, so that an election changes no verdict. A
-    // member that has restarted learns it from the stray one.
+    // Both clusters remember that a cluster has had a leader for as long as they hear from each other, so that an
+    // election does not change which cluster takes precedence. A member that has restarted recovers this knowledge when
+    // the other, single-member cluster reports `is_outranked`.
     other.facts.has_leader = other.facts.has_leader || info.cluster.has_leader;
     other.has_led_beside = other.has_led_beside || (other.facts.is_lone && info.cluster.is_outranked);
   }
   judge_other_clusters(now);
 }
 
-// Another cluster is gone once the addresses of all its known members answer without it, as they do after their data
-// directories were emptied.
+// Forgets another cluster once the addresses of all its known members answer with a different cluster id or none. That
+// happens after an operator has emptied their data directories.
 void RollCallFsm::forget_replaced_member(base::Instant now, const PeerInfo& info) {
   const std::size_t forgotten = std::erase_if(other_clusters_, [&](auto& item) {
     return item.first != info.cluster_id && item.second.addresses == std::set{info.advertise};
@@ -223,8 +232,9 @@ void RollCallFsm::forget_replaced_member(base::Instant now, const PeerInfo& info
   if (forgotten != 0) judge_other_clusters(now);
 }
 
-// Both clusters judge by the same facts, so exactly one of them goes on taking clients. What becomes of the other one's
-// data is for a person to decide.
+// Decides whether another cluster under the same service takes precedence over this member's cluster, and updates the
+// status. Both clusters compare the same facts, so exactly one of them keeps serving clients. An operator has to decide
+// what happens to the data of the other one.
 void RollCallFsm::judge_other_clusters(base::Instant now) {
   std::erase_if(other_clusters_, [&](const auto& item) { return now - item.second.heard_at >= other_cluster_keep; });
   if (other_clusters_.empty()) {
@@ -236,7 +246,8 @@ void RollCallFsm::judge_other_clusters(base::Instant now) {
   }
   Contender own{self_.cluster_id, own_facts()};
   const bool has_leader = own.facts.has_leader || (told_leader_at_ && now - *told_leader_at_ <= 2 * ask_interval);
-  std::optional<Contender> rival;  // the strongest
+  // Find the competing cluster that takes precedence over all other competing clusters.
+  std::optional<Contender> rival;
   for (auto& [id, other] : other_clusters_) {
     if (other.rival_at && now - *other.rival_at >= other_cluster_keep) other.rival_at.reset();
     other.has_led_beside = other.has_led_beside || has_leader;
@@ -266,9 +277,10 @@ void RollCallFsm::note_configured(base::Instant now, const PeerInfo& info) {
   if (!info.members.empty()) configured_heard_at_ = now;
 }
 
-// Gives up a cluster that is gone or outranked before it added this member. Example: all pods are deleted at once, and the first new
-// one meets the last old one. This member never voted and holds no entry, so it may begin again as a fresh one, under
-// the same conditions as all others. If a member of the cluster is there after all, it joins again.
+// Emits Orphaned if the joined cluster has disappeared, or has lost precedence to another cluster, before it added this
+// member. For example, when all pods are deleted at once, the first new pod may join the last old one. This member has
+// never voted and holds no entry, so it may start over like any other empty member. If a member of the cluster still
+// exists after all, this member joins it again.
 void RollCallFsm::maybe_orphaned(base::Instant now) {
   const bool was_taken_in =
       options_.has_founded || !view_.members.empty() || !view_.commit.is_zero() || view_.holds_entries;
@@ -283,7 +295,8 @@ void RollCallFsm::maybe_orphaned(base::Instant now) {
 bool RollCallFsm::is_deserted(base::Instant now) const {
   if (now - configured_heard_at_ < options_.orphan_after || empty_answers_.empty()) return false;
   return std::ranges::none_of(book_.discovered, [&](const auto& item) {
-    return item.second.may_be_member && !empty_answers_.contains(item.first);  // it may be in the configuration
+    // An existing pod that has not answered with an empty member list may still be a member of the cluster.
+    return item.second.may_be_member && !empty_answers_.contains(item.first);
   });
 }
 
@@ -296,7 +309,8 @@ base::Instant RollCallFsm::next_ask() const {
   return *asked_at_ + (is_ask_wanted_ ? std::min(options_.poll_min, interval) : interval);
 }
 
-// Asks each address independently. Unlike founding there is no round to complete, because no answer decides anything.
+// Sends HELLO to each target address when the interval has passed. Unlike during the bootstrap, the requests are
+// independent of each other, because no decision needs a complete round of answers.
 void RollCallFsm::maybe_ask(base::Instant now) {
   if (now < next_ask()) return;
   asked_at_ = now;
@@ -316,8 +330,9 @@ std::map<base::HostPort, std::string> RollCallFsm::targets(base::Instant now) {
   std::erase_if(book_.contacts,
                 [&](const auto& item) { return now - item.second.heard_at > discovery::candidate_keep; });
   auto out = book_.targets();
-  // A member that was removed while it was away hears from no leader, and its requests for votes get no answer: only
-  // these questions tell it of its removal.
+  // If this member has no leader or is not in the configuration, send HELLO to the cluster's members too. A member that
+  // was removed while it was down hears from no leader, and its vote requests are ignored. Only the HELLO answers tell
+  // it of its removal.
   if (!view_.is_in_configuration || view_.is_without_leader) {
     for (const auto& member : view_.is_in_configuration ? view_.members : witnessed_) {
       const auto address = base::parse_host_port(member.name);
@@ -327,8 +342,9 @@ std::map<base::HostPort, std::string> RollCallFsm::targets(base::Instant now) {
     }
     return out;
   }
-  // Raft itself dials the addresses of the configuration. But another cluster may answer at that of a silent member.
-  // While no member is silent, also skip other addresses at which a member has answered.
+  // Skip the addresses in the configuration, because Raft already connects to them. Keep the address of a silent
+  // member, though, because another cluster may answer there. While no member is silent, also skip any other address at
+  // which a member has answered.
   for (const auto& member : view_.members) {
     const auto address = base::parse_host_port(member.name);
     if (address && (!view_.has_silent_members || answered_.contains(*address))) out.erase(*address);

@@ -1,6 +1,7 @@
-// RollCallFsm: how a member of a formed cluster goes on saying HELLO, so that the cluster and those who should be in it
-// find each other, whatever became of discovery, disks and addresses. It also notices when the cluster that this member
-// waits for is gone, and when two clusters answer under one service: docs/decisions/0005. Pure; owned by BootstrapFsm.
+// RollCallFsm keeps sending HELLO to peers after this member has bootstrapped or joined a cluster. This lets the
+// cluster and its intended members find each other, even after discovery has failed, disks were lost or addresses have
+// changed. It also detects when the cluster that this member waits to be added to no longer exists, and when two
+// clusters answer under one service (docs/decisions/0005). The class does no I/O, and BootstrapFsm owns it.
 #pragma once
 
 #include <cstdint>
@@ -15,44 +16,55 @@
 namespace whitewater::cluster {
 
 struct RollCallOptions {
-  bool has_founded = false;      // this member was one of the founders, so that its cluster has taken it in
-  std::uint32_t founded_at = 0;  // as ClusterFacts::founded_at
-  base::Duration poll_min = base::milliseconds(250);  // after discovery has found a new peer
+  // True if this member is one of the cluster's initial members, so it never has to wait to be added.
+  bool has_founded = false;
+  // The time at which the cluster was bootstrapped, in the format of ClusterFacts::founded_at.
+  std::uint32_t founded_at = 0;
+  // The shortened interval between HELLO requests that applies after discovery has found a new peer.
+  base::Duration poll_min = base::milliseconds(250);
   base::Duration exchange_timeout = base::seconds(2);
-  base::Duration orphan_after = base::seconds(30);  // silence after which the cluster that was joined counts as gone
-  bool is_rebuilt = false;                          // as ClusterFacts::is_rebuilt
-  bool is_restored = false;                         // as BootstrapMeta::is_restored
+  // How long a joined cluster that has not added this member yet must be silent before the member assumes that it no
+  // longer exists.
+  base::Duration orphan_after = base::seconds(30);
+  // True if the cluster was created from an earlier cluster's data (see ClusterFacts::is_rebuilt).
+  bool is_rebuilt = false;
+  bool is_restored = false;  // True if this member bootstrapped the cluster with data restored from a backup.
 };
 
 class RollCallFsm {
  public:
-  // `self`: what this member says of itself, without what a view of its cluster adds. `first_members`: those of the
-  // cluster when this member founded or joined it. `book` and `outbox` outlive it.
+  // `self` is what this member reports about itself in HELLO, without the fields that come from its ClusterView.
+  // `first_members` lists the cluster's members at the time when this member bootstrapped or joined it. `book` and
+  // `outbox` must outlive this object.
   RollCallFsm(RollCallOptions options, founding::PeerInfo self, std::vector<core::Member> first_members,
               founding::BootstrapStatus status, base::Instant now, founding::PeerBook& book,
               founding::BootstrapOutbox& outbox);
 
   void on_tick(base::Instant now);
-  // Discovery knows a new peer: do not wait for the period's end.
+  // Call this when discovery has found a new peer. The next HELLO requests are then sent before the regular interval
+  // has passed.
   void on_new_peer() { is_ask_wanted_ = true; }
   void on_cluster_view(founding::ClusterView view);
   void on_hello(base::Instant now, const founding::PeerInfo& sender);
-  // A member of another cluster dialled this one for Raft.
+  // Reports that a member of another cluster has tried to open a Raft connection to this member.
   void on_member_heard(base::ClusterId cluster_id);
-  // These three return false for an exchange that is not this machine's.
+  // The next three functions return false if `exchange_id` is not a pending request of this state machine.
   bool on_reply(base::Instant now, std::uint64_t exchange_id, const founding::BootstrapReply& reply);
   bool on_exchange_failed(std::uint64_t exchange_id);
   bool on_reached_itself(std::uint64_t exchange_id);
 
   [[nodiscard]] base::Instant next_tick() const;
   [[nodiscard]] const founding::BootstrapStatus& status() const { return status_; }
-  // The members of its cluster, as the newest answer of another member has them; empty until one has answered.
+  // Returns the members of this cluster according to the most up-to-date HELLO answer from another member. The list is
+  // empty until another member has answered.
   [[nodiscard]] const std::vector<core::Member>& known_members() const { return witnessed_; }
-  // Every peer that discovery knows has been asked, and has answered or failed to.
+  // Returns true if HELLO has been sent to every peer that discovery knows, and each request has been answered or has
+  // failed.
   [[nodiscard]] bool has_asked_all() const;
-  // What this member says of itself and of its cluster.
+  // Returns the state that this member reports in HELLO about itself and its cluster.
   [[nodiscard]] founding::PeerInfo own_info() const;
-  // True for a joiner while this cluster is outranked. Once added, the joiner could not begin anew in the other one.
+  // Returns true if `peer` wants to join but must not be added, because another cluster takes precedence over this one.
+  // Once added, the peer could no longer start over and join the other cluster.
   [[nodiscard]] bool keeps_out(const founding::PeerInfo& peer) const;
 
  private:
@@ -60,14 +72,16 @@ class RollCallFsm {
     base::HostPort address;
     base::Instant deadline;
   };
-  // A cluster that is not this member's.
+  // The information collected about a different cluster whose members have sent or answered a HELLO.
   struct OtherCluster {
-    std::string who;  // the first member of it that spoke
+    std::string who;  // The name and address of the first member of that cluster that was heard from.
     founding::ClusterFacts facts;
-    std::set<std::string> addresses;  // that its members have advertised
+    std::set<std::string> addresses;  // The addresses that the members of that cluster have advertised.
     base::Instant heard_at;
-    std::optional<base::Instant> rival_at;  // when a member spoke that discovery finds under this very service
-    bool has_led_beside = false;            // the own cluster has had a leader while this one was known
+    // The last time that a member of that cluster was heard from which discovery lists under this member's own service.
+    std::optional<base::Instant> rival_at;
+    // True if this member's own cluster has had a leader at some point since the other cluster became known.
+    bool has_led_beside = false;
   };
 
   void on_answer(base::Instant now, const base::HostPort& address, const founding::PeerInfo& info);
@@ -79,7 +93,8 @@ class RollCallFsm {
   void judge_other_clusters(base::Instant now);
   void note_configured(base::Instant now, const founding::PeerInfo& info);
   void maybe_orphaned(base::Instant now);
-  // No member with a configuration has spoken for long, and every peer answers without one.
+  // Returns true if no peer has reported a configuration for `orphan_after`, and every existing pod answers without a
+  // configuration.
   [[nodiscard]] bool is_deserted(base::Instant now) const;
   void maybe_ask(base::Instant now);
   [[nodiscard]] base::Instant next_ask() const;
@@ -97,15 +112,18 @@ class RollCallFsm {
   std::optional<base::Instant> asked_at_;
   founding::ClusterView view_;
   bool has_view_ = false;
-  std::vector<core::Member> witnessed_;  // its cluster's, as the newest answer of another member has them
+  // The members of this cluster according to the most up-to-date HELLO answer from another member.
+  std::vector<core::Member> witnessed_;
   base::Index witnessed_commit_;
-  std::map<base::HostPort, base::Instant> answered_;  // where a configured member answered, and when
-  founding::ClusterFacts told_;                       // of the own cluster, by its other members
-  std::optional<base::Instant> told_leader_at_;       // when one of them last said that it has a leader
+  // The addresses at which members of the configuration have answered, each with the time of the last answer.
+  std::map<base::HostPort, base::Instant> answered_;
+  founding::ClusterFacts told_;  // The facts that other members have reported about this member's own cluster.
+  // The last time that another member of this cluster reported having a leader.
+  std::optional<base::Instant> told_leader_at_;
   std::map<base::ClusterId, OtherCluster> other_clusters_;
   base::Instant begun_;
-  // For a joiner that was never added: when a member that has the configuration spoke last, and which addresses
-  // answered without one.
+  // The next two fields let a member that was never added detect that its cluster no longer exists. They hold the last
+  // time that a peer reported a configuration, and the addresses that have answered without a configuration.
   base::Instant configured_heard_at_;
   std::map<base::HostPort, base::Instant> empty_answers_;
   bool is_orphaned_ = false;

@@ -9,7 +9,8 @@ namespace whitewater::cluster {
 namespace {
 
 constexpr std::size_t client_address_bytes_max = 64;
-// Of all keys together, so that the answer fits into a frame of 256 KiB. Long keys lose their ends if there are many.
+// The limit on the total size of all keys in a reply, which must fit into a frame of 256 KiB. If there are many keys,
+// the long ones are truncated.
 constexpr std::size_t keys_bytes_max = 128UL << 10;
 
 template <class Counts>
