@@ -88,7 +88,8 @@ bool CandidateBook::on_answer(base::Instant now, std::vector<Candidate> peers, b
   }
   newest_count_ = in_answer.size();
   std::erase_if(known_, [&](const auto& item) { return now - item.second.last_seen > candidate_keep; });
-  // Above the limit the names go first that were not seen for the longest time. The newest answer always fits.
+  // If there are too many candidates, drop those that were seen least recently. The candidates from the latest lookup
+  // always fit.
   while (known_.size() > candidates_max) {
     known_.erase(std::min_element(known_.begin(), known_.end(), [](const auto& a, const auto& b) {
       return a.second.last_seen < b.second.last_seen;
@@ -140,7 +141,8 @@ Result<std::vector<Candidate>> parse_peer_list(std::string_view text, std::uint1
     auto address = base::parse_host_port(entry, default_port);
     if (!address) return address.error();
     if (name.empty()) name = pod_name_of(address->host);
-    // Entries without a name may share an address if their ports differ. Named ones must have different names.
+    // Names must be unique, so an unnamed entry with an IP address is named "ip:port". Several entries may then share
+    // an IP address if their ports differ.
     if (base::is_ip_literal(name)) name = describe(*address);
     if (!names.insert(name).second) return Errc::malformed;
     if (peers.size() == candidates_max) return Errc::limit_exceeded;

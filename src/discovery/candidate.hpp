@@ -1,7 +1,9 @@
-// Candidates: what discovery yields. A candidate is a place where a member may be, never a decision and never an
-// identity: only the node id that answers there identifies a member. `CandidateBook` keeps the last known set: a
-// failed, empty or negative answer removes nothing from it, and a name that a good answer no longer holds stays for
-// `candidate_keep`. Pure values; owned by the peer source, used on the replica's thread. Does not look anything up.
+// Discovery yields candidates, which are addresses at which a member may be running. A candidate does not identify a
+// member. Only the node id that answers at its address does.
+//
+// `CandidateBook` keeps the last known set of candidates. A failed, empty or negative lookup removes nothing from it. A
+// name that successful lookups no longer return stays for `candidate_keep`. The code here performs no lookups itself.
+// The peer source owns the book and uses it on the replica's thread.
 #pragma once
 
 #include <compare>
@@ -19,66 +21,86 @@
 
 namespace whitewater::discovery {
 
-// Candidates kept or taken from one answer. Far above the 64 members of a configuration, so that stale names fit too.
+// The maximum number of candidates that are kept, or taken from one lookup. It is far above the limit of 64 members in
+// a configuration, so that stale names fit too.
 inline constexpr std::size_t candidates_max = 256;
-// Keeps apart two clusters whose members could meet: all members of one are given the same token.
+// The maximum length of the bootstrap token. All members of a cluster get the same token, which keeps them apart from
+// the members of other clusters that they can reach.
 inline constexpr std::size_t token_bytes_max = 256;
 inline constexpr std::size_t addresses_per_candidate_max = 16;
-// How long a name is kept that is missing in good answers: longer than any rolling restart of one pod.
+// How long a candidate is kept after successful lookups have stopped returning it. This is longer than the restart of
+// one pod takes in a rolling update.
 inline constexpr base::Duration candidate_keep = base::seconds(600);
 
-// "whitewater-2" -> 2. The number after the last '-', without leading zeros, at most 6 digits.
+// Returns the number after the last '-' in `name`, such as 2 for "whitewater-2". Returns nullopt unless that number has
+// at most 6 digits and no leading zeros.
 [[nodiscard]] std::optional<std::uint32_t> ordinal_of(std::string_view name);
-// "whitewater-2" -> "whitewater"; a name without an ordinal is its own stem.
+// Returns `name` without its ordinal, such as "whitewater" for "whitewater-2". A name without an ordinal is returned
+// unchanged.
 [[nodiscard]] std::string_view stem_of(std::string_view name);
-// "whitewater-2.whitewater-headless.default.svc.cluster.local" -> "whitewater-2"; an IP address stays whole.
+// Returns the first label of `host`, such as "whitewater-2" for
+// "whitewater-2.whitewater-headless.default.svc.cluster.local". An IP address is returned unchanged.
 [[nodiscard]] std::string pod_name_of(std::string_view host);
 
-// How many pods the own StatefulSet wants, and the ordinal of the first (spec.replicas, spec.ordinals.start).
+// The number of pods that this member's StatefulSet wants (spec.replicas), and the ordinal of its first pod
+// (spec.ordinals.start).
 struct Replicas {
   std::uint32_t count = 0;
   std::uint32_t first_ordinal = 0;
   bool operator==(const Replicas&) const = default;
 
-  // False for an ordinal that is scaled in. Zero replicas mean a stopped cluster, whose members all come back.
+  // Returns false if the StatefulSet was scaled down so that it no longer includes `ordinal`. With zero replicas it
+  // returns true, because the cluster is only stopped and all its members will return.
   [[nodiscard]] bool has_place(std::uint32_t ordinal) const {
     return count == 0 || (ordinal >= first_ordinal && ordinal - first_ordinal < count);
   }
 };
 
 struct Candidate {
-  std::string name;                    // pod name ("whitewater-0") or what the list calls it; a label, not an identity
-  base::HostPort address;              // resolved again at every dial
-  std::vector<std::string> addresses;  // IP literals that came with the answer, if any
+  // The pod name, such as "whitewater-0", or the name from the list of peers. It is only a label and does not identify
+  // a member.
+  std::string name;
+  base::HostPort address;  // The peer's host and port. The host is resolved again for every connection attempt.
+  std::vector<std::string> addresses;  // The peer's IP addresses, if the lookup returned any.
   std::optional<std::uint32_t> ordinal;
-  std::string uid;  // the pod's uid, another one for each pod of the same name; empty where the source does not tell
-  bool is_terminating = false;  // the pod is being deleted: dialled last, not counted for bootstrap
-  bool is_guess = false;        // not from an answer: an ordinal's name derived from the own one (guesses.hpp)
-  bool is_current = true;       // held by the newest good answer; else kept from an older one
+  // The pod's uid, which distinguishes pods of the same name. It is empty if the discovery source does not provide one.
+  std::string uid;
+  // True if the pod is being deleted. Such a pod is dialled last and does not count for the bootstrap.
+  bool is_terminating = false;
+  // True if the discovery source did not return this name, and it was derived from this member's name by changing the
+  // ordinal (guesses.hpp).
+  bool is_guess = false;
+  // True if the latest successful lookup returned this candidate, and false if it was kept from an earlier lookup.
+  bool is_current = true;
   bool operator==(const Candidate&) const = default;
 };
 [[nodiscard]] Candidate make_candidate(std::string name, base::HostPort address,
                                        std::vector<std::string> addresses = {});
 
-// The known candidates, ordered by address.
+// The result of peer discovery: the known candidates, ordered by address, and the state of the last lookup.
 struct PeerSet {
-  std::string source;   // "dns", "static", ...
-  std::string absence;  // why a name is missing here, for people: "no SRV record", "not in the list"
+  std::string source;  // The name of the discovery source, such as "dns" or "static".
+  // The text that explains to an operator why a name is missing from `peers`, such as "no SRV record" or "not in the
+  // list".
+  std::string absence;
   std::vector<Candidate> peers;
-  base::Instant as_of;       // the last good answer
-  bool is_known = false;     // there was a good answer
-  bool is_stale = false;     // the newest attempt failed, or part of the set is from an older answer
-  std::string last_error;    // of the newest attempt; empty when it was good
-  std::string next_step;     // what to do about that error, where its cause is known; else empty
-  base::Duration ttl{0};     // of the newest good answer; 0 = no statement
-  std::uint32_t expect = 0;  // founders that the source itself states; 0: it states none
-  std::string token{};       // of the cluster, as the source itself states it; may be empty
-  bool is_list = false;      // written by hand, the same on all members: it names the founders
+  base::Instant as_of;     // The time of the last successful lookup.
+  bool is_known = false;   // True if at least one lookup has succeeded.
+  bool is_stale = false;   // True if the latest lookup failed, or if some of `peers` come from an earlier lookup.
+  std::string last_error;  // The error of the latest lookup. It is empty if that lookup succeeded.
+  std::string next_step;   // Advice on how to fix `last_error`. It is empty if the cause is unknown.
+  base::Duration ttl{0};   // The TTL of the latest successful lookup, or 0 if the source gave none.
+  // The number of initial members that the discovery source specifies, or 0 if it specifies none.
+  std::uint32_t expect = 0;
+  std::string token{};  // The cluster's bootstrap token, if the discovery source specifies one.
+  // True if `peers` is a hand-written list that is the same on all members. Such a list defines the initial members.
+  bool is_list = false;
 };
 
-// The places of all members that should exist: pod names, and addresses of pods that have no name. If `replicas` are
-// known they decide which ordinals of the own StatefulSet belong. If not, every ordinal up to the highest named one
-// does, because a pod that waits for a node has no address and is in no answer.
+// Returns the pod names of all members that should exist, and the addresses of those that have no name. If `replicas`
+// is known, it determines which ordinals of this member's StatefulSet are included. Otherwise every ordinal up to the
+// highest one in `peers` is included, because a pod that waits for a node has no address and is missing from every
+// lookup.
 [[nodiscard]] std::set<std::string> wanted_places(const PeerSet& peers, const std::optional<Replicas>& replicas,
                                                   std::string_view own_name);
 
@@ -86,14 +108,16 @@ class CandidateBook {
  public:
   CandidateBook(std::string source, std::string absence);
 
-  // The set is the list of the founders, and states their number.
+  // Marks the candidates as a fixed list of the initial members, whose length is then the expected number of members.
   void treat_as_list() { set_.is_list = true; }
-  // A good answer. An empty list counts as a failure. Returns true when the set of addresses changed.
+  // Records the result of a successful lookup. An empty `peers` counts as a failure. Returns true if the set of
+  // addresses has changed.
   bool on_answer(base::Instant now, std::vector<Candidate> peers, base::Duration ttl);
-  // Time-out, NXDOMAIN, garbage: the last known set stays valid without limit.
+  // Records a failed lookup, such as a timeout, NXDOMAIN or an unreadable response. The last known candidates stay
+  // valid for as long as lookups fail.
   void on_failure(std::string reason, std::string next_step = {});
   [[nodiscard]] const PeerSet& set() const { return set_; }
-  // Candidates of the newest good answer alone.
+  // Returns the number of candidates in the latest successful lookup, not counting those kept from earlier lookups.
   [[nodiscard]] std::size_t newest_count() const { return newest_count_; }
 
  private:
@@ -108,8 +132,9 @@ class CandidateBook {
   std::size_t newest_count_ = 0;
 };
 
-// "name=host:port,name=host:port"; "host:port" alone takes the host's first label as name. Errc::malformed for an entry
-// that is none of these, for a repeated name, and for an empty list; limit_exceeded above `candidates_max`.
+// Parses a list of the form "name=host:port,name=host:port". An entry without "name=" is named after the first label of
+// its host. Fails with `malformed` for an invalid entry, a repeated name or an empty list. Fails with `limit_exceeded`
+// for more than `candidates_max` entries.
 [[nodiscard]] base::Result<std::vector<Candidate>> parse_peer_list(std::string_view text,
                                                                    std::uint16_t default_port = 0);
 

@@ -21,8 +21,9 @@ using base::Result;
 
 namespace {
 
-// Scripts that take the last field of a line as a host also take the last words of nslookup's error lines: "** server
-// can't find _raft._tcp.…: NXDOMAIN", "*** Can't find _raft._tcp.…: No answer".
+// These words end nslookup's error messages and are rejected as host names. A script that takes the last field of each
+// output line as a host picks them up from lines such as "** server can't find _raft._tcp.…: NXDOMAIN" or "*** Can't
+// find _raft._tcp.…: No answer".
 constexpr std::array<std::string_view, 15> resolver_words{"NXDOMAIN", "SERVFAIL", "REFUSED",   "FORMERR", "NOTIMP",
                                                           "YXDOMAIN", "YXRRSET",  "NXRRSET",   "NOTAUTH", "NOTZONE",
                                                           "BADVERS",  "NOERROR",  "NOTAUTHED", "answer",  "error"};
@@ -37,14 +38,15 @@ std::string shown(std::string_view entry) {
   return text + (entry.size() > shown_bytes_max ? "...\"" : "\"");
 }
 
-// Replaces superfluous commas by blanks: those without an element between them and those before the end, which shell
-// loops leave behind. With blanks a later error is still named with its true column. One pass; commas in texts stay.
+// Returns the JSON `text` with its leading, repeated and trailing commas replaced by spaces. Shell loops often leave
+// such commas behind. Replacing them, instead of deleting them, keeps the column numbers in later error messages
+// correct. The function makes one pass and leaves commas inside strings alone.
 std::string without_empty_elements(std::string_view text) {
   std::string repaired;
   repaired.reserve(text.size());
   bool is_in_text = false;
   bool is_escaped = false;
-  std::size_t comma = std::string::npos;  // one that waits for an element
+  std::size_t comma = std::string::npos;  // The position of the last comma, if no element has followed it yet.
   bool wants_element = true;
   for (const char c : text) {
     if (is_in_text) {
@@ -59,7 +61,7 @@ std::string without_empty_elements(std::string_view text) {
     }
     if (c == ',') {
       if (!wants_element) comma = repaired.size();
-      repaired += wants_element ? ' ' : c;  // the second of two, or the first of a list
+      repaired += wants_element ? ' ' : c;  // Blank out a comma that follows another comma or begins a list.
       wants_element = true;
       continue;
     }
@@ -72,8 +74,9 @@ std::string without_empty_elements(std::string_view text) {
   return repaired;
 }
 
-// Some scripts put no brackets around an IPv6 address: "fd00::5:8090". The last group is then taken for the port: the
-// whole text would be a very unlikely address, and with nine groups it is not an address at all.
+// Parses "host:port", and also accepts an IPv6 address without brackets, such as "fd00::5:8090", which some scripts
+// write. The last group is taken as the port if it equals `default_port`, because such an address would be very
+// unlikely. It is also taken as the port if the whole text is not a valid address, as with nine groups.
 Result<base::HostPort> parse_place(std::string_view text, std::uint16_t default_port) {
   const auto colon = text.rfind(':');
   if (colon != std::string_view::npos && !text.starts_with('[')) {
@@ -87,7 +90,8 @@ Result<base::HostPort> parse_place(std::string_view text, std::uint16_t default_
   return base::parse_host_port(text, default_port);
 }
 
-// Also takes a number in quotes, as some tools write it.
+// Returns the number in `value`, or nullopt if it holds none. A number in quotes is accepted too, because some tools
+// write it that way.
 std::optional<std::uint32_t> number_of(const json::value& value) {
   if (value.is_string()) return base::parse_number<std::uint32_t>(base::trimmed(value.get_string()));
   boost::system::error_code code;
@@ -100,7 +104,7 @@ struct PeersReader {
   PeersFile file;
   std::set<base::HostPort> addresses;
   std::size_t bad_count = 0;
-  std::string examples;  // of bad entries
+  std::string examples;  // The first few invalid entries, for the error message.
 
   void complain(std::string_view entry, const std::string& why) {
     if (++bad_count <= bad_entries_max) file.bad.push_back(shown(entry) + " " + why);
@@ -137,8 +141,8 @@ struct PeersReader {
   }
 
   void read_object(const json::object& document) {
-    // Both fields keep members from founding a wrong cluster. If one is unreadable, the rest of the file must not be
-    // used.
+    // If "expect" or "cluster" is invalid, the whole file is rejected, because both fields keep members from
+    // bootstrapping the wrong cluster.
     if (const auto* expect = document.if_contains("expect")) {
       const auto number = number_of(*expect);
       if (!number || *number > core::configuration_members_max) {

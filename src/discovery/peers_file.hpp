@@ -1,7 +1,9 @@
-// The peers file: {"peers": ["host:port", ...]}, written by an init container, with two optional fields of Whitewater's
-// own: "expect" (how many found the cluster) and "cluster" (the release's token). Accepts the damage that common init
-// scripts do to it (docs/decisions/0005): empty elements, an address without a host, a resolver's error word as a host.
-// One bad entry never hides the good ones. Pure; does not read files.
+// These functions parse and format the peers file, {"peers": ["host:port", ...]}, which an init container writes.
+// Whitewater adds two optional fields: "expect" is the number of initial members, and "cluster" is the bootstrap token.
+// The functions do no I/O.
+//
+// The parser tolerates the mistakes of common init scripts (docs/decisions/0005), such as empty elements, an address
+// without a host, or a word from a resolver's error message as a host. An invalid entry never hides the valid ones.
 #pragma once
 
 #include <cstdint>
@@ -14,18 +16,21 @@
 namespace whitewater::discovery {
 
 inline constexpr std::size_t peers_file_bytes_max = 1UL << 20;
-inline constexpr std::size_t bad_entries_max = 16;  // named one by one; the rest is only counted
+// The number of invalid entries that are reported individually. Any further ones are only counted.
+inline constexpr std::size_t bad_entries_max = 16;
 
 struct PeersFile {
-  std::vector<Candidate> peers;  // good entries, each address once, in the order of the file
+  std::vector<Candidate> peers;  // The valid entries in the order of the file, without duplicate addresses.
   std::uint32_t expect = 0;
   std::string token;
-  std::vector<std::string> bad;  // for each bad entry, its text and what is wrong with it
-  std::string problem;           // not empty: why nothing in the file can be used
+  std::vector<std::string> bad;  // One message for each invalid entry, with the entry's text and what is wrong with it.
+  std::string problem;           // The reason why the whole file is unusable. It is empty if the file can be used.
 };
-// An entry is "host:port", "host" or "name=host:port". A file without any good entry is a `problem`.
+// Parses the text of a peers file. Each entry is "host:port", "host" or "name=host:port". If the file has no valid
+// entry, the result's `problem` is set.
 [[nodiscard]] PeersFile parse_peers_file(std::string_view file, std::uint16_t default_port);
-// The form that parse_peers_file and other readers of the file take: {"peers":[...]}, one line.
+// Returns the text of a peers file as a single line, {"peers":[...]}, which parse_peers_file() and other readers of the
+// file accept.
 [[nodiscard]] std::string format_peers_file(const std::vector<Candidate>& peers, std::uint32_t expect);
 
 }  // namespace whitewater::discovery

@@ -32,7 +32,8 @@ base::Duration RefreshFsm::next_delay() {
     return options_.first_delay;
   }
   if (is_formed_) {
-    // After good answers a failure is no reason to hurry: the last known set stays valid.
+    // Once the cluster is formed, a failed lookup is not retried faster than `formed_min`, because the last known peers
+    // stay valid.
     return with_jitter(has_failed_ ? options_.formed_min : std::max(options_.formed_min, ttl_));
   }
   return std::min(with_jitter(backoff_.take_wait()), options_.looking_cap);
@@ -40,7 +41,8 @@ base::Duration RefreshFsm::next_delay() {
 
 base::Duration RefreshFsm::with_jitter(base::Duration delay) {
   const std::uint64_t j = options_.jitter_percent;
-  // Once formed, jitter only makes the wait longer, so that the record's TTL has run out.
+  // Once the cluster is formed, jitter only lengthens the delay, so that the DNS record's TTL has expired by the next
+  // lookup.
   const auto percent = is_formed_ ? rng_.in_range(100, 100 + j) : rng_.in_range(100 - j, 100 + j);
   return delay / 100 * static_cast<std::int64_t>(percent);
 }

@@ -1,6 +1,7 @@
-// RefreshFsm: when to ask for the peers again (docs/decisions/0005). While looking for peers: 0.25 s doubling to 2 s;
-// once the cluster is formed: max(5 s, TTL) with jitter, so that members do not all ask at the same time. While
-// looking, no wait is longer than 5 s. Pure; owned by the PeerRefresher. Does not ask anything itself.
+// RefreshFsm decides when to repeat the discovery of peers (docs/decisions/0005). While the member is looking for
+// peers, the delay doubles from 0.25 s to 2 s, and never exceeds 5 s. Once the cluster is formed, the delay is max(5 s,
+// TTL) plus jitter, so that the members do not all query at the same time. The class does no I/O, and PeerRefresher
+// owns it.
 #pragma once
 
 #include <cstdint>
@@ -13,25 +14,30 @@
 namespace whitewater::discovery {
 
 struct RefreshOptions {
-  base::Duration first_delay{0};  // a pod's own record usually appears last; an early NXDOMAIN is cached for up to 30 s
+  // The delay before the first lookup. A pod's own DNS record usually appears last, and an early NXDOMAIN is cached for
+  // up to 30 s.
+  base::Duration first_delay{0};
   base::Duration looking_min = base::milliseconds(250);
   base::Duration looking_max = base::seconds(2);
-  base::Duration looking_cap = base::seconds(5);  // whatever else is configured
+  // The upper bound on any delay while the member is looking for peers, regardless of the other options.
+  base::Duration looking_cap = base::seconds(5);
   base::Duration formed_min = base::seconds(5);
-  base::Duration formed_max = base::seconds(300);  // a TTL above this is not believed
-  std::uint32_t jitter_percent = 20;               // a wait is drawn from [1 - j, 1 + j] of itself, below the cap
+  base::Duration formed_max = base::seconds(300);  // The upper bound on the TTL. A longer TTL is reduced to this value.
+  // The maximum percentage by which jitter randomly lengthens or shortens a delay. `looking_cap` still applies
+  // afterwards.
+  std::uint32_t jitter_percent = 20;
 };
 
 class RefreshFsm {
  public:
   RefreshFsm(RefreshOptions options, base::Rng rng);
 
-  // True: the member belongs to a cluster. False: it looks for peers again.
+  // Call this with true when the member belongs to a cluster, and with false when it is looking for peers again.
   void on_formed(bool is_formed);
-  // A good answer; `is_changed` restarts the back-off while looking.
+  // Records a successful lookup. If `is_changed` is true, the backoff that applies while looking for peers is reset.
   void on_answer(base::Duration ttl, bool is_changed);
   void on_failure();
-  // How long to wait before the next question; draws the jitter.
+  // Returns how long to wait before the next lookup, including random jitter.
   [[nodiscard]] base::Duration next_delay();
 
  private:
@@ -42,7 +48,8 @@ class RefreshFsm {
   bool is_formed_ = false;
   bool is_first_ = true;
   bool has_failed_ = false;
-  base::Backoff backoff_;  // its jitter is jitter_percent, as for the other waits
+  // The backoff while the member is looking for peers. with_jitter() adds its jitter, as for the other delays.
+  base::Backoff backoff_;
   base::Duration ttl_{0};
 };
 

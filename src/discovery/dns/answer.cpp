@@ -23,10 +23,11 @@ constexpr std::uint16_t class_in = 1;
 constexpr std::uint8_t rcode_name_error = 3;
 constexpr std::uint8_t rcode_refused = 5;
 constexpr std::size_t header_bytes = 12;
-constexpr int pointers_max = 32;                   // hops within one name
-constexpr std::uint32_t ttl_seconds_max = 604800;  // a week; more is not believed
+constexpr int pointers_max = 32;  // The maximum number of compression pointers that are followed within one name.
+constexpr std::uint32_t ttl_seconds_max = 604800;  // A TTL of more than one week is reduced to one week.
 
-// Big-endian reader over the whole message, because names point into it.
+// Reads big-endian fields from a DNS message. It holds the whole message, because compressed names point to earlier
+// parts of it.
 class Reader {
  public:
   explicit Reader(std::string_view message) : message_(message) {}
@@ -53,9 +54,9 @@ class Reader {
     skip(n);
     return ok_ ? message_.substr(from, n) : std::string_view();
   }
-  // A name, followed through its compression pointers, in lower case without the root's dot. Each pointer must lie
-  // before the place where the name so far began, so that no loop is possible. Bytes that no host name holds set
-  // `is_odd`.
+  // Reads a DNS name, following its compression pointers, and returns it in lower case without the trailing dot. Each
+  // pointer must point before the part of the name that was read last, which rules out loops. Sets `is_odd` if a label
+  // contains a dot, which no host name does.
   std::string name(bool& is_odd) {
     std::string out;
     std::size_t at = at_;
@@ -111,7 +112,7 @@ struct Collected {
 };
 
 void take_srv(Reader& reader, std::uint32_t ttl_seconds, Collected& out) {
-  reader.skip(4);  // priority and weight: every peer is equal
+  reader.skip(4);  // Skip the priority and the weight, because all peers are treated equally.
   const auto port = reader.u16();
   bool is_odd = false;
   auto host = reader.name(is_odd);
@@ -163,7 +164,8 @@ Result<SrvAnswer> decode_srv_answer(std::string_view message) {
   const auto flags = reader.u16();
   const auto questions = reader.u16();
   const std::size_t records = std::size_t{reader.u16()} + reader.u16() + reader.u16();
-  if ((flags & 0x8000) == 0) return Errc::malformed;  // a question, not an answer
+  // The QR bit is clear, so the message is a query and not a response.
+  if ((flags & 0x8000) == 0) return Errc::malformed;
   const auto rcode = static_cast<std::uint8_t>(flags & 0x000f);
   if (rcode == rcode_name_error) return Errc::not_found;
   if (rcode != 0) return rcode == rcode_refused ? Errc::dns_refused : Errc::dns_failed;
@@ -182,7 +184,7 @@ Result<SrvAnswer> decode_srv_answer(std::string_view message) {
     }
     take_record(reader, collected);
   }
-  // A truncated message may end inside a record; what came before it is good.
+  // A truncated message may end in the middle of a record. The records before that one are still valid.
   if (!reader.ok() && !is_truncated) return Errc::malformed;
   if (collected.peers.empty()) return Errc::not_found;
   SrvAnswer answer;

@@ -1,6 +1,6 @@
-// SrvAnswer: a DNS response to an SRV question, read into candidates. The bytes come from the network: every length is
-// checked, compression pointers only go backwards, and names, records and addresses are counted against limits. Pure.
-// Sends no questions. CandidateBook decides what a negative answer is worth.
+// This header decodes the DNS response to an SRV query into peer candidates. The bytes come from the network and are
+// not trusted. Every length is checked, compression pointers may only point backwards, and the numbers of names,
+// records and addresses are limited. The code sends no queries. CandidateBook decides how to treat a negative response.
 #pragma once
 
 #include <cstdint>
@@ -15,17 +15,21 @@
 namespace whitewater::discovery {
 
 inline constexpr std::size_t dns_message_bytes_max = 65535;
-// Records looked at in one message; the rest is ignored and `is_partial` set.
+// The maximum number of records that are read from one DNS message. Further records are ignored, and
+// SrvAnswer::is_partial is set.
 inline constexpr std::size_t dns_records_max = 1024;
 
 struct SrvAnswer {
-  std::vector<Candidate> peers;  // by address, no duplicates; with the addresses of the additional section (glue)
-  base::Duration ttl{0};         // the smallest of the SRV records
-  bool is_partial = false;       // truncated, or cut at a limit
+  // The SRV targets, sorted by address and without duplicates. Each has its IP addresses from the additional section
+  // (glue records).
+  std::vector<Candidate> peers;
+  base::Duration ttl{0};    // The smallest TTL among the SRV records.
+  bool is_partial = false;  // True if the response was truncated, or if records were ignored because of a limit.
 };
 
-// Errors: not_found (NXDOMAIN or no SRV record; root and port-0 targets do not count), malformed (not a DNS response),
-// dns_refused and dns_failed (the server answers with a failure).
+// Decodes the response to an SRV query. Fails with `not_found` for NXDOMAIN or if there is no SRV record, where records
+// with the root as target or with port 0 do not count. Fails with `malformed` if `message` is not a DNS response, and
+// with `dns_refused` or `dns_failed` if the server reports an error.
 [[nodiscard]] base::Result<SrvAnswer> decode_srv_answer(std::string_view message);
 
 }  // namespace whitewater::discovery

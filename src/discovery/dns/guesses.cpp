@@ -48,7 +48,7 @@ std::optional<GuessBasis> guess_basis_of(std::string_view full_name) {
   const auto ordinal = ordinal_of(pod);
   if (!ordinal || pod.size() == full_name.size()) return std::nullopt;
   const auto domain = full_name.substr(pod.size() + 1);
-  // <service>.<namespace>.svc
+  // The domain must begin with <service>.<namespace>.svc.
   const auto service_end = domain.find('.');
   if (service_end == std::string_view::npos) return std::nullopt;
   const auto namespace_end = domain.find('.', service_end + 1);

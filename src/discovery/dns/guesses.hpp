@@ -1,8 +1,11 @@
-// Guesses: names of peers that no source has given, derived from the own one. A pod of a StatefulSet knows its full
-// name ("whitewater-1.whitewater-headless.default.svc.cluster.local", docs/decisions/0005), so its neighbours' names
-// follow: the ordinals from 0 to the highest that was seen, and one above it while hardly any peer is known. This helps
-// when every entry of a peers file is garbage. A guess is a candidate only while DNS has an address for its name.
-// Pure; owned by a peer source. Does not resolve: GuessingSource does.
+// GuessFsm derives the DNS names of possible peers from this member's own name. This helps when every entry of a peers
+// file is invalid. A pod of a StatefulSet knows its full name, such as
+// "whitewater-1.whitewater-headless.default.svc.cluster.local" (docs/decisions/0005), and its siblings' names differ
+// only in the ordinal.
+//
+// The guesses cover the ordinals from 0 to the highest one seen, and one more while hardly any peer is known. A guessed
+// name is a candidate only while DNS has an address for it. A peer source owns the state machine. It does no I/O, and
+// GuessingSource resolves the names.
 #pragma once
 
 #include <cstdint>
@@ -19,58 +22,70 @@
 namespace whitewater::discovery {
 
 inline constexpr std::size_t hosts_file_bytes_max = 64UL << 10;
-inline constexpr std::uint32_t guesses_max = 64;  // ordinals 0..63: the members of the largest configuration
+// Only the ordinals 0 to 63 are guessed, which covers the largest possible configuration.
+inline constexpr std::uint32_t guesses_max = 64;
 
-// The line of /etc/hosts with `name`, as the kubelet writes it: "10.244.0.7 <full name> <pod name>". If there are
-// several (dual stack), the one with `preferred_address`, else the first. An empty host means that there is none.
+// A line of /etc/hosts, which the kubelet writes as "10.244.0.7 <full name> <pod name>". find_in_hosts() returns the
+// line that contains `name`. If several lines do (dual stack), it returns the one with `preferred_address`, or else the
+// first. If no line does, `host` is empty.
 struct HostsEntry {
   std::string address;
-  std::string host;  // the first, canonical name
+  std::string host;  // The first name on the line, which is the canonical name.
 };
 [[nodiscard]] HostsEntry find_in_hosts(std::string_view hosts_file, std::string_view name,
                                        std::string_view preferred_address);
 
 struct GuessBasis {
-  std::string stem;  // "whitewater"
+  std::string stem;  // The pod name without its ordinal, such as "whitewater".
   std::uint32_t ordinal = 0;
-  std::string domain;  // "whitewater-headless.default.svc.cluster.local"
+  // The part of the full name after the pod name, such as "whitewater-headless.default.svc.cluster.local".
+  std::string domain;
 };
-// Empty unless the name is <stem>-<n>.<service>.<namespace>.svc[.<domain>]: outside Kubernetes a host "web-1.example"
-// does not imply a "web-0.example".
+// Splits the full DNS name of a StatefulSet's pod into its parts. Returns nullopt unless the name has the form
+// <stem>-<n>.<service>.<namespace>.svc[.<domain>], because outside Kubernetes a host "web-1.example" does not imply a
+// "web-0.example".
 [[nodiscard]] std::optional<GuessBasis> guess_basis_of(std::string_view full_name);
 
 struct GuessOptions {
-  // Caches deny a name that is asked before it exists for up to 30 s: so wait first, and ask more and more rarely.
+  // The delay before the first lookup of a guessed name, and the bounds of the backoff between retries. The delays are
+  // needed because DNS caches keep a negative answer for up to 30 s if a name is queried before it exists.
   base::Duration settle = base::seconds(2);
   base::Duration retry_min = base::seconds(1);
   base::Duration retry_max = base::seconds(300);
-  base::Duration confirm_every = base::seconds(30);  // a name that has an address
+  // The interval at which a guessed name that has an address is resolved again.
+  base::Duration confirm_every = base::seconds(30);
 };
 
 class GuessFsm {
  public:
   GuessFsm(std::optional<GuessBasis> basis, std::uint16_t port, GuessOptions options = {});
 
-  // The ordinals to ask for now, lowest first, without the own one and without those that `known` names. The one above
-  // the highest is asked only while `known` names no other member. Later it would be denied again and again, and a pod
-  // that is added under that name could not be dialled until every cache has forgotten the denial.
+  // Returns the ordinals whose names should be resolved now, lowest first. It omits this member's ordinal and those in
+  // `known`. The ordinal above the highest one is included only while `known` contains no other member. Otherwise its
+  // NXDOMAIN would be cached again and again, and a new pod with that name would be unreachable until every cache had
+  // expired.
   [[nodiscard]] std::vector<std::uint32_t> due(base::Instant now, const std::vector<Candidate>& known);
   void on_addresses(base::Instant now, std::uint32_t ordinal, std::vector<std::string> addresses);
-  // DNS says that the name does not exist.
+  // Records that DNS has reported that the name with this ordinal does not exist.
   void on_denied(base::Instant now, std::uint32_t ordinal);
-  // No server answered, so nothing is known about the name.
+  // Records that no DNS server has answered the query for this ordinal. Any addresses that are already known are kept.
   void on_failed(base::Instant now, std::uint32_t ordinal);
-  // The source's peers have changed: names that were denied are worth another question.
+  // Call this when the discovery source's peers have changed. Guessed names that have no address are then resolved
+  // again at once.
   void on_news(base::Instant now);
 
-  // Guesses that have an address and are not among `known`, all marked as guesses.
+  // Returns the guessed peers that have an address and are not in `known`. Each has `is_guess` set.
   [[nodiscard]] std::vector<Candidate> candidates(const std::vector<Candidate>& known) const;
   [[nodiscard]] std::string host_of(std::uint32_t ordinal) const;
 
  private:
   struct Guess {
-    base::Backoff backoff;               // without jitter: RefreshFsm adds it to the times at which due() is called
-    std::vector<std::string> addresses;  // empty: no answer yet, or denied
+    // The backoff between lookups of this name. It has no jitter, because RefreshFsm already adds jitter to the times
+    // at which due() is called.
+    base::Backoff backoff;
+    // The IP addresses of the name. The list is empty if DNS has not answered yet, or has reported that the name does
+    // not exist.
+    std::vector<std::string> addresses;
     base::Instant ask_at;
   };
   [[nodiscard]] std::uint32_t highest(const std::vector<Candidate>& known) const;
@@ -81,7 +96,8 @@ class GuessFsm {
   std::uint16_t port_;
   GuessOptions options_;
   std::optional<base::Instant> since_;
-  std::map<std::uint32_t, Guess> guesses_;  // by ordinal, at most guesses_max
+  // The state of each guessed name, keyed by ordinal. There are at most guesses_max.
+  std::map<std::uint32_t, Guess> guesses_;
 };
 
 }  // namespace whitewater::discovery

@@ -1,6 +1,7 @@
-// DnsNameSource: one DNS name whose A or AAAA records are the members, as Docker Compose publishes a service
-// (docs/decisions/0005). A candidate is named by its address, which says nothing about who runs there. Owned by the
-// server, reactor thread. Decides nothing: an address that is missing here may still be a member's.
+// DnsNameSource discovers peers from the A or AAAA records of a single DNS name, which is how Docker Compose publishes
+// a service (docs/decisions/0005). Each candidate is named after its address, which does not reveal which member runs
+// there. An address that is missing from the records may still belong to a member. The server owns this class and uses
+// it on the reactor thread.
 #pragma once
 
 #include <string>
@@ -12,8 +13,9 @@
 namespace whitewater::discovery {
 
 struct DnsNameOptions {
-  base::HostPort name;          // the name to ask for, and the port of all members
-  DnsType family = DnsType::a;  // the other one counts only if the name has no record of this one
+  base::HostPort name;  // The DNS name to resolve, and the port on which all members listen.
+  // The preferred record type, A or AAAA. The other type is used only if the name has no record of this type.
+  DnsType family = DnsType::a;
   ResolverOptions resolver;
 };
 

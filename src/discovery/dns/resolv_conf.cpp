@@ -11,7 +11,7 @@ namespace whitewater::discovery {
 namespace {
 
 constexpr std::size_t search_entries_max = 64;
-constexpr std::uint32_t ndots_max = 15;  // libc's own bound
+constexpr std::uint32_t ndots_max = 15;  // libc caps ndots at the same value.
 constexpr std::uint16_t dns_port = 53;
 
 std::vector<std::string_view> fields_of(std::string_view line) {
@@ -45,10 +45,11 @@ void take_options(const std::vector<std::string_view>& words, ResolvConf& conf) 
   }
 }
 
-// Whether the name must not be completed by search domains. A wildcard record in one of them could answer the longer
-// name in place of a pod that is away.
+// Returns true if `host` is already fully qualified, so no search domain must be appended to it. Otherwise a wildcard
+// record in a search domain could answer for a pod that is down.
 bool is_complete(std::string_view host, const ResolvConf& conf) {
-  if (host.find(".svc.") != std::string_view::npos) return true;  // a name of Kubernetes with its cluster's domain
+  // A Kubernetes name that contains ".svc." already ends in the cluster's domain.
+  if (host.find(".svc.") != std::string_view::npos) return true;
   return std::any_of(conf.search.begin(), conf.search.end(), [&](const std::string& domain) {
     return domain.find('.') != std::string::npos && host.ends_with("." + domain);
   });
@@ -63,7 +64,7 @@ ResolvConf parse_resolv_conf(std::string_view text, std::string_view host_name) 
   while (!text.empty()) {
     const auto words = fields_of(take_line(text));
     if (words.size() < 2) continue;
-    // A link-local address names its interface: fe80::1%eth0
+    // A link-local server address has an interface suffix, as in fe80::1%eth0, which the validity check must ignore.
     const bool is_server = words[0] == "nameserver" && base::is_ip_literal(words[1].substr(0, words[1].find('%')));
     if (is_server && conf.servers.size() < name_servers_max) {
       conf.servers.push_back(describe(base::HostPort{std::string(words[1]), dns_port}));
@@ -105,7 +106,7 @@ std::vector<std::string> addresses_in_hosts(std::string_view hosts_file, std::st
   while (!hosts_file.empty() && addresses.size() < addresses_per_candidate_max) {
     auto line = take_line(hosts_file);
     line = line.substr(0, line.find('#'));
-    // Only a line that is long enough to hold the name is split into words.
+    // To save time, skip lines that are too short to contain the name.
     if (line.size() <= host.size()) continue;
     const auto words = fields_of(line);
     if (words.size() < 2 || !base::is_ip_literal(words[0])) continue;
@@ -119,7 +120,7 @@ std::vector<std::string> addresses_in_hosts(std::string_view hosts_file, std::st
 }
 
 std::string_view missing_dns_policy(const ResolvConf& conf, std::string_view hosts_file) {
-  // The kubelet's first line: "# Kubernetes-managed hosts file (host network)."
+  // The kubelet begins the hosts file with a line such as "# Kubernetes-managed hosts file (host network)."
   const auto first = take_line(hosts_file);
   if (first.find("Kubernetes-managed hosts file") == std::string_view::npos) return {};
   const bool names_cluster = std::any_of(conf.search.begin(), conf.search.end(), [](const std::string& domain) {

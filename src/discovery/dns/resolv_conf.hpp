@@ -1,5 +1,5 @@
-// ResolvConf: what /etc/resolv.conf and the hosts file say about names, read as libc reads them, so that a name means
-// the same to a member as to every other program of its pod. Pure; does not read the files itself.
+// These functions interpret /etc/resolv.conf and the hosts file in the same way as libc, so that a member resolves a
+// name like every other program in its pod. They take the files' contents and do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,22 +13,25 @@ inline constexpr std::size_t resolv_conf_bytes_max = 64UL << 10;
 inline constexpr std::size_t name_servers_max = 8;
 
 struct ResolvConf {
-  std::vector<std::string> servers;  // "10.96.0.10:53", "[fd00::a]:53"; at most name_servers_max
-  std::vector<std::string> search;   // of the last "search" or "domain" line, without trailing dots
+  // The DNS servers, such as "10.96.0.10:53" or "[fd00::a]:53". There are at most name_servers_max.
+  std::vector<std::string> servers;
+  // The search domains from the last "search" or "domain" line, without trailing dots.
+  std::vector<std::string> search;
   std::uint32_t ndots = 1;
 };
-// Without a search list, the domain of `host_name` is searched.
+// Parses the contents of resolv.conf. If they have no search list, the domain of `host_name` becomes the search domain.
 [[nodiscard]] ResolvConf parse_resolv_conf(std::string_view text, std::string_view host_name = {});
 
-// The full names that `host` may mean, in the order in which they are asked (resolv.conf(5), "search" and "ndots").
-// Only one for a name that ends in a dot or is complete already.
+// Returns the fully qualified names to query for `host`, in order (see "search" and "ndots" in resolv.conf(5)). Returns
+// a single name if `host` ends in a dot or is already fully qualified.
 [[nodiscard]] std::vector<std::string> names_to_ask(std::string_view host, const ResolvConf& conf);
 
-// The addresses that the hosts file has for exactly this name.
+// Returns the IP addresses that `hosts_file` lists for exactly the name `host`.
 [[nodiscard]] std::vector<std::string> addresses_in_hosts(std::string_view hosts_file, std::string_view host);
 
-// The dnsPolicy that a pod needs. Without one, a pod on its node's network gets the node's resolv.conf, which names no
-// Kubernetes cluster. Empty outside a pod, and if the search list names a cluster.
+// Returns the dnsPolicy that this pod must set in order to use the Kubernetes cluster's DNS. Without that setting, a
+// pod on the host network gets its node's resolv.conf, which lacks the cluster's domain. Returns an empty string
+// outside a pod, or if the search list already contains a cluster domain.
 [[nodiscard]] std::string_view missing_dns_policy(const ResolvConf& conf, std::string_view hosts_file);
 
 }  // namespace whitewater::discovery

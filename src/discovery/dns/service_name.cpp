@@ -8,7 +8,8 @@ using base::Errc;
 
 namespace {
 
-// "default.svc.cluster.local" -> {"default", "cluster.local"}; empty strings for anything else.
+// The parts of a Kubernetes search domain. cluster_search_of() splits "default.svc.cluster.local" into {"default",
+// "cluster.local"}, and returns empty strings for an entry of any other form.
 struct ClusterSearch {
   std::string name_space;
   std::string domain;
@@ -25,7 +26,7 @@ ClusterSearch cluster_search_of(std::string_view entry) {
 base::Result<ResolvedServiceName> resolve_service_name(const ServiceName& name,
                                                        const std::vector<std::string>& search_list) {
   if (!base::is_host_valid(name.port_name) || name.port_name.find('.') != std::string::npos) return Errc::malformed;
-  if (name.service.ends_with('.')) {  // absolute: nothing to complete
+  if (name.service.ends_with('.')) {  // A name that ends in a dot is absolute and is used as it is.
     const std::string service(base::without_root(name.service));
     if (!base::is_host_valid(service)) return Errc::malformed;
     const auto srv = "_" + name.port_name + "._tcp." + service;
@@ -38,7 +39,8 @@ base::Result<ResolvedServiceName> resolve_service_name(const ServiceName& name,
     auto found = cluster_search_of(entry);
     if (found.domain.empty()) continue;
     if (!name_space.empty() && found.name_space != name_space && domain.empty()) {
-      // A pod may look for a service of another namespace; the domain is the same.
+      // The service may be in a different namespace than this pod. The cluster domain in the search entry still
+      // applies.
       domain = found.domain;
       continue;
     }
@@ -48,7 +50,8 @@ base::Result<ResolvedServiceName> resolve_service_name(const ServiceName& name,
   }
   if (name_space.empty()) name_space = "default";
   if (domain.empty()) domain = cluster_domain_default;
-  // "service.namespace" is complete but for ".svc.<domain>"; more labels than that are a whole name.
+  // Expand a name with one or two labels to "<service>.<namespace>.svc.<domain>". A name with more labels counts as
+  // complete, unless it ends in ".svc".
   std::string service = name.service;
   const auto dot = service.find('.');
   if (dot == std::string::npos) service += "." + name_space;

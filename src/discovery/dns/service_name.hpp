@@ -1,6 +1,6 @@
-// ServiceName: the DNS names of a headless service, made absolute, so that each needs one question instead of one per
-// search domain (docs/decisions/0005: ndots:5). The cluster domain comes from resolv.conf's search list unless it is
-// configured. Pure; does not read resolv.conf itself.
+// This header builds the absolute DNS names of a headless service. An absolute name needs one query, instead of one for
+// each search domain under ndots:5 (docs/decisions/0005). Unless the cluster domain is configured, it comes from the
+// search list of resolv.conf, which the caller reads.
 #pragma once
 
 #include <cstdint>
@@ -16,23 +16,30 @@ inline constexpr std::string_view cluster_domain_default = "cluster.local";
 
 struct ServiceName {
   std::string
-      service;  // SERVICE_NAME: "whitewater-headless", "whitewater-headless.prod", or absolute with a trailing dot
-  std::string port_name;   // SERVICE_PORT_NAME: "raft"
-  std::string name_space;  // NAMESPACE; empty: the first label of the search list's "<ns>.svc.<domain>", else "default"
-  std::string cluster_domain;  // override; empty: from the search list, else "cluster.local"
+      // SERVICE_NAME, such as "whitewater-headless", "whitewater-headless.prod" or an absolute name ending in a dot.
+      service;
+  std::string port_name;  // The name of the service's peer port (SERVICE_PORT_NAME), such as "raft".
+  // The service's namespace (NAMESPACE). If it is empty, it is taken from the search list's "<ns>.svc.<domain>" entry,
+  // or else is "default".
+  std::string name_space;
+  // The Kubernetes cluster's domain. If it is empty, it is taken from the search list, or else is "cluster.local".
+  std::string cluster_domain;
 };
 
-// All absolute, with the root's dot.
+// The DNS names of a headless service. Both are absolute and end in a dot.
 struct ResolvedServiceName {
-  std::string srv_name;     // "_raft._tcp.whitewater-headless.default.svc.cluster.local."
-  std::string host_suffix;  // "whitewater-headless.default.svc.cluster.local."
+  // The name of the SRV record, such as "_raft._tcp.whitewater-headless.default.svc.cluster.local."
+  std::string srv_name;
+  // The domain of the pods' host names, such as "whitewater-headless.default.svc.cluster.local."
+  std::string host_suffix;
   bool operator==(const ResolvedServiceName&) const = default;
 };
 
-// Errors: malformed for a service, port name or result that is no DNS name.
+// Builds the absolute DNS names of the service. Fails with `malformed` if the service name, the port name or a
+// resulting name is not a valid DNS name.
 [[nodiscard]] base::Result<ResolvedServiceName> resolve_service_name(const ServiceName& name,
                                                                      const std::vector<std::string>& search_list);
-// "whitewater-2" in the service's domain, without the root's dot.
+// Returns the host name of the pod `<stem>-<ordinal>` in the service's domain, without a trailing dot.
 [[nodiscard]] std::string ordinal_host(std::string_view stem, std::uint32_t ordinal, const ResolvedServiceName& name);
 
 [[nodiscard]] std::string describe(const ServiceName& name);

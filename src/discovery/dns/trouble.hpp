@@ -1,4 +1,5 @@
-// DnsTrouble: why DNS gave no address or record, for people: what each server did, and the next step. Pure.
+// These pure functions explain a failed DNS lookup to an operator. They describe how each server failed and give advice
+// on what to do.
 #pragma once
 
 #include <string>
@@ -10,21 +11,24 @@
 namespace whitewater::discovery {
 
 struct ServerFailure {
-  std::string server;                          // "10.96.0.10:53"
-  base::Errc reason = base::Errc::dns_silent;  // dns_silent, dns_refused, dns_failed, dns_unreachable or malformed
+  std::string server;  // The DNS server's address, such as "10.96.0.10:53".
+  // How the server failed: `dns_silent`, `dns_refused`, `dns_failed`, `dns_unreachable` or `malformed`.
+  base::Errc reason = base::Errc::dns_silent;
   bool operator==(const ServerFailure&) const = default;
 };
 using ServerFailures = std::vector<ServerFailure>;
 
-// One reason for all servers: an answer, even a refusal, counts more than silence.
+// Returns a single error that summarizes the failures of all DNS servers. Any response, even a refusal, takes
+// precedence over a timeout.
 [[nodiscard]] base::Errc reason_of(const ServerFailures& failures);
 
 struct DnsTrouble {
   std::string text;
-  std::string next_step;  // empty: it depends on what was asked for
+  // Advice for the operator. It is empty if the right advice depends on which record the caller was looking for.
+  std::string next_step;
 };
-// `record`: "SRV record for NAME". `error`: not_found, or what the question ended with. `missing_policy`: see
-// missing_dns_policy().
+// Explains why a DNS lookup failed. `record` describes what was looked up, such as "SRV record for NAME". `error` is
+// `not_found` or the error of the query. `missing_policy` is the result of missing_dns_policy().
 [[nodiscard]] DnsTrouble explain_trouble(const std::string& record, boost::system::error_code error,
                                          const ServerFailures& failures, std::string_view missing_policy);
 

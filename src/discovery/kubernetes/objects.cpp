@@ -15,7 +15,7 @@ namespace json = boost::json;
 
 namespace {
 
-constexpr std::size_t depth_max = 64;  // a pod is some ten levels deep
+constexpr std::size_t depth_max = 64;  // The limit on JSON nesting. A pod object is about ten levels deep.
 constexpr std::int64_t replicas_max = 1'000'000;
 
 Result<json::value> parse_object(std::string_view text, std::size_t bytes_max) {
@@ -28,7 +28,7 @@ Result<json::value> parse_object(std::string_view text, std::size_t bytes_max) {
   return value;
 }
 
-// An absent field, null and a value of another type all mean "not stated".
+// These accessors treat a missing field, null and a value of the wrong type alike, and return an empty result for them.
 const json::object* object_of(const json::object& object, std::string_view key) {
   const auto* value = object.if_contains(key);
   return value == nullptr ? nullptr : value->if_object();
@@ -102,7 +102,7 @@ Result<Pod> pod_of(const json::object& object, std::string_view port_name) {
   if (metadata == nullptr) return Errc::malformed;
   const auto name = text_of(*metadata, "name");
   const auto uid = text_of(*metadata, "uid");
-  // A pod's name is a DNS name by the API's own rules.
+  // The Kubernetes API requires a pod's name to be a valid DNS name.
   if (!base::is_host_valid(name) || uid.empty()) return Errc::malformed;
   if (uid.size() > kubernetes_text_bytes_max) return Errc::limit_exceeded;
   Pod pod;
@@ -119,7 +119,8 @@ Result<Pod> pod_of(const json::object& object, std::string_view port_name) {
   return pod;
 }
 
-// Empty when it is missing, or longer than any that an API server makes.
+// Returns the object's metadata.resourceVersion. Returns an empty string if it is missing, or longer than any version
+// that an API server produces.
 std::string version_of(const json::object& object) {
   const auto* metadata = object_of(object, "metadata");
   if (metadata == nullptr) return {};
@@ -158,13 +159,13 @@ Result<PodPage> decode_pod_page(std::string_view body, std::string_view port_nam
   if (text_of(object, "kind") != "PodList") return Errc::malformed;
   PodPage page;
   page.resource_version = version_of(object);
-  // Without a version there is nothing to watch from.
+  // A list without a resource version is useless, because the watch has to start from that version.
   if (page.resource_version.empty()) return Errc::malformed;
   const auto token = text_of(*object_of(object, "metadata"), "continue");
   if (token.size() > kubernetes_continue_bytes_max) return Errc::limit_exceeded;
   page.continue_token = token;
   const auto* items = array_of(object, "items");
-  if (items == nullptr) return page;  // Go writes an empty list as null
+  if (items == nullptr) return page;  // The API server, written in Go, encodes an empty list as null.
   if (items->size() > kubernetes_pods_max) return Errc::limit_exceeded;
   page.pods.reserve(items->size());
   for (const auto& item : *items) {
@@ -190,7 +191,8 @@ Result<WatchEvent> decode_watch_event(std::string_view line, std::string_view po
   }
   event.resource_version = version_of(*object);
   if (event.resource_version.empty()) return Errc::malformed;
-  if (*type == WatchEvent::Type::bookmark) return event;  // its object is a pod without a name
+  // A bookmark event carries only a resource version. Its object is a pod without a name.
+  if (*type == WatchEvent::Type::bookmark) return event;
   auto pod = pod_of(*object, port_name);
   if (!pod) return pod.error();
   event.pod = std::move(*pod);

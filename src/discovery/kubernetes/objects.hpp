@@ -1,6 +1,7 @@
-// What is read of the Kubernetes API's JSON: a page of a pod list, an event of a watch, a Status, an access review's
-// answer, a StatefulSet's replicas. Everything is bounded before it is kept; unknown fields are ignored. Pure values;
-// no request is made here (request.hpp writes them, client.hpp sends them).
+// This header decodes the JSON responses of the Kubernetes API: a page of a pod list, a watch event, a Status, the
+// result of an access review, and a StatefulSet's replicas. Every value is checked against a size limit before it is
+// kept, and unknown fields are ignored. The code does no I/O. request.hpp builds the requests, and client.hpp sends
+// them.
 #pragma once
 
 #include <cstdint>
@@ -14,58 +15,65 @@
 
 namespace whitewater::discovery {
 
-inline constexpr std::size_t kubernetes_body_bytes_max = 16UL << 20;  // one answer, one page of a list
-// One event of a watch. etcd, and so the API server, limits an object to 1.5 MiB; a pod is some kilobytes.
+// The size limit of one response body, such as one page of a list.
+inline constexpr std::size_t kubernetes_body_bytes_max = 16UL << 20;
+// The size limit of one watch event. A pod takes a few kilobytes, although etcd, and therefore the API server, allows
+// objects of up to 1.5 MiB.
 inline constexpr std::size_t kubernetes_line_bytes_max = 1UL << 20;
 inline constexpr std::size_t kubernetes_pods_max =
-    4 * candidates_max;                                        // finished pods and such without address included
-inline constexpr std::size_t kubernetes_text_bytes_max = 512;  // a resource version, a uid, a message
+    4 * candidates_max;  // This limit also counts finished pods and pods without an address.
+// The length limit of a resource version, a uid or a status message.
+inline constexpr std::size_t kubernetes_text_bytes_max = 512;
 inline constexpr std::size_t kubernetes_continue_bytes_max = 8UL << 10;
 
 enum class PodPhase : std::uint8_t { pending, running, succeeded, failed, unknown };
 
 struct Pod {
   std::string name;
-  std::string uid;  // a pod of the same name with another uid is another pod
-  std::string ip;   // an IP literal; empty before the pod has one
+  std::string uid;  // The pod's uid, which distinguishes pods of the same name.
+  std::string ip;   // The pod's IP address. It is empty until the pod has one.
   PodPhase phase = PodPhase::unknown;
-  bool is_terminating = false;    // it has a deletionTimestamp
-  bool is_ready = false;          // its Ready condition; for information, since peers are dialled whether ready or not
-  std::uint16_t port = 0;         // of the container port with the wanted name; 0: there is none
-  std::string stateful_set = {};  // the StatefulSet that controls it, if one does
+  bool is_terminating = false;  // True if the pod has a deletionTimestamp.
+  // The pod's Ready condition. It is only informational, because peers are dialled whether or not they are ready.
+  bool is_ready = false;
+  // The number of the container port that has the peer port's name, or 0 if the pod has no such port.
+  std::uint16_t port = 0;
+  std::string stateful_set = {};  // The name of the StatefulSet that controls the pod. It is empty if none does.
   bool operator==(const Pod&) const = default;
 };
-// Worth dialling: it has an address and is not over.
+// Returns true if the pod is worth connecting to, because it has an IP address and has neither succeeded nor failed.
 [[nodiscard]] bool is_usable(const Pod& pod);
 
 struct PodPage {
-  std::string resource_version;  // opaque: compared for equality only
-  std::string continue_token;    // empty on the last page
+  std::string resource_version;  // The list's resource version. It is opaque and is only compared for equality.
+  std::string continue_token;    // The token that requests the next page. It is empty on the last page.
   std::vector<Pod> pods;
 };
 
-// A failure that the API server reports, as an answer's body or in the stream of a watch.
+// An error that the API server reports, either as the body of a response or as an event in a watch stream.
 struct KubernetesStatus {
   int code = 0;
-  std::string reason;   // "Expired", "Forbidden", ...
-  std::string message;  // shortened
+  std::string reason;   // The machine-readable reason, such as "Expired" or "Forbidden".
+  std::string message;  // The server's message, truncated to kubernetes_text_bytes_max.
 };
 
 struct WatchEvent {
   enum class Type : std::uint8_t { added, modified, deleted, bookmark, error };
   Type type = Type::error;
-  Pod pod;                       // added, modified, deleted
-  std::string resource_version;  // all but error
-  KubernetesStatus status;       // error
+  Pod pod;                       // The pod of an `added`, `modified` or `deleted` event.
+  std::string resource_version;  // The resource version, which every event except `error` has.
+  KubernetesStatus status;       // The details of an `error` event.
 };
 
-// Errors of each: malformed for anything else than what is expected, limit_exceeded above the bounds. `port_name` is
-// the name of the container port that peers listen on.
+// Each decoder fails with `malformed` if its input is not the expected object, and with `limit_exceeded` if it exceeds
+// a size limit. `port_name` is the name of the container port on which peers listen.
 [[nodiscard]] base::Result<PodPage> decode_pod_page(std::string_view body, std::string_view port_name);
 [[nodiscard]] base::Result<WatchEvent> decode_watch_event(std::string_view line, std::string_view port_name);
 [[nodiscard]] base::Result<KubernetesStatus> decode_status(std::string_view body);
-[[nodiscard]] base::Result<bool> decode_access_review(std::string_view body);  // is it allowed?
-[[nodiscard]] base::Result<Replicas> decode_replicas(std::string_view body);   // of a StatefulSet
+// Returns whether the response to a SelfSubjectAccessReview allows the access.
+[[nodiscard]] base::Result<bool> decode_access_review(std::string_view body);
+// Returns the replica count and the first ordinal from a StatefulSet object.
+[[nodiscard]] base::Result<Replicas> decode_replicas(std::string_view body);
 [[nodiscard]] std::string_view describe(PodPhase phase);
 [[nodiscard]] std::string describe(const Pod& pod);
 [[nodiscard]] std::string describe(const KubernetesStatus& status);

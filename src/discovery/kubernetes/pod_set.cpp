@@ -12,7 +12,8 @@ bool OwnPods::include(std::string_view name) const {
   return name == own_name_ || (ordinal_of(own_name_) && ordinal_of(name) && stem_of(name) == stem_of(own_name_));
 }
 
-// Makes room for one of the own pods in a full set, by removing another one.
+// Makes room in a full set by removing a pod that does not belong to this member's StatefulSet. Returns false if there
+// is no such pod.
 bool PodSet::make_room(std::vector<PodChange>& changes) {
   const auto other =
       std::find_if(pods_.rbegin(), pods_.rend(), [this](const auto& item) { return !own_.include(item.first); });
@@ -41,7 +42,7 @@ std::vector<PodChange> PodSet::replace(std::vector<Pod> pods) {
   std::vector<PodChange> changes;
   std::set<std::string> listed;
   for (const auto& pod : pods) listed.insert(pod.name);
-  // Removes the missing pods first, so that a full set has room for the new ones.
+  // Remove the pods that are no longer listed first, so that a full set has room for the new ones.
   for (auto it = pods_.begin(); it != pods_.end();) {
     if (listed.contains(it->first)) {
       ++it;
@@ -73,7 +74,9 @@ const Pod* PodSet::find(std::string_view name) const {
 
 std::vector<Candidate> candidates_of(const PodSet& pods, std::uint16_t default_port) {
   std::vector<Candidate> candidates;
-  std::set<base::HostPort> taken;  // an address may pass to a new pod before the old pod's object is gone
+  // Two pods can have the same address, because an IP may be reassigned before the old pod's object is deleted. Each
+  // address is used only once.
+  std::set<base::HostPort> taken;
   for (const auto& [is_terminating, is_own] :
        {std::pair(false, true), std::pair(false, false), std::pair(true, true), std::pair(true, false)}) {
     for (const auto& [name, pod] : pods.pods()) {

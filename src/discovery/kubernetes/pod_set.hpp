@@ -1,6 +1,7 @@
-// PodSet: the pods that match the selector, as the API server told last. A list replaces all of it and yields the
-// changes that a watch missed; events change single pods. A name with another uid is another pod: the earlier pod is
-// gone, and a late DELETED event for it removes nothing. Pure; owned by the KubernetesWatchFsm.
+// PodSet holds the pods that match the label selector, as last reported by the API server. A full list replaces the
+// whole set and yields the changes that a watch has missed. A watch event changes a single pod. Pods with the same name
+// but different uids are different pods, so a late DELETED event for the earlier pod removes nothing. The class does no
+// I/O, and KubernetesWatchFsm owns it.
 #pragma once
 
 #include <map>
@@ -17,15 +18,16 @@ struct PodChange {
   enum class Kind : std::uint8_t {
     appeared,
     changed,
-    vanished,  // `pod` is what it was last
-    replaced,  // the same name with another uid
+    vanished,  // The pod no longer exists. `pod` holds its last known state.
+    replaced,  // A new pod with a different uid has taken over the name.
   };
   Kind kind = Kind::appeared;
   Pod pod;
   bool operator==(const PodChange&) const = default;
 };
 
-// Tells the pods that are never left out when there are too many: the own one, and those of its StatefulSet.
+// OwnPods recognizes this member's own pod and the other pods of its StatefulSet by their names. These pods have
+// priority if there are too many pods to keep.
 class OwnPods {
  public:
   explicit OwnPods(std::string own_name = {}) : own_name_(std::move(own_name)) {}
@@ -33,15 +35,16 @@ class OwnPods {
   [[nodiscard]] bool are_known() const { return !own_name_.empty(); }
 
  private:
-  std::string own_name_;  // may be empty
+  std::string own_name_;  // The name of this member's pod. It is empty if the name is unknown.
 };
 
 class PodSet {
  public:
   explicit PodSet(OwnPods own = OwnPods()) : own_(std::move(own)) {}
-  // Takes a complete list. Above `kubernetes_pods_max` pods are left out, the own ones last.
+  // Replaces the set with a complete list of pods and returns the changes. At most `kubernetes_pods_max` pods are kept,
+  // and the pods of this member's StatefulSet have priority.
   std::vector<PodChange> replace(std::vector<Pod> pods);
-  // Added, modified or deleted; others change nothing.
+  // Applies an `added`, `modified` or `deleted` watch event and returns the changes. Other events change nothing.
   std::vector<PodChange> apply(const WatchEvent& event);
 
   [[nodiscard]] const Pod* find(std::string_view name) const;
@@ -56,8 +59,9 @@ class PodSet {
   std::map<std::string, Pod, std::less<>> pods_;
 };
 
-// The usable pods, ordered by address, at most `candidates_max`: {pod IP, the named container port or `default_port`}.
-// Each address once. Terminating pods are marked, and left out first; the own ones are left out last.
+// Returns a candidate for each usable pod, sorted by address and without duplicate addresses. The address is the pod's
+// IP with its named container port, or else with `default_port`. Terminating pods are marked as such. If there are more
+// than `candidates_max` pods, terminating pods are dropped first, and the pods of this member's StatefulSet last.
 [[nodiscard]] std::vector<Candidate> candidates_of(const PodSet& pods, std::uint16_t default_port);
 [[nodiscard]] std::string describe(const PodChange& change);
 

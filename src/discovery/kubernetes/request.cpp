@@ -37,7 +37,8 @@ std::string url_encoded(std::string_view text) {
 
 std::string target_of(const PodListRequest& list, std::string_view name_space, std::string_view selector) {
   auto target = pods_target(name_space, selector) + "limit=" + std::to_string(kubernetes_page_pods);
-  // A further page belongs to the version of the first one; naming a version beside it is an error.
+  // A later page uses the resource version of the first page. The API server rejects a request that has both a continue
+  // token and a version.
   if (!list.continue_token.empty()) return target + "&continue=" + url_encoded(list.continue_token);
   if (list.resource_version.empty()) return target;
   target += "&resourceVersion=" + url_encoded(list.resource_version);

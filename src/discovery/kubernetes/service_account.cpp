@@ -12,7 +12,7 @@ using base::Result;
 
 namespace {
 
-constexpr std::size_t file_bytes_max = 1UL << 20;  // a bundle of many authorities
+constexpr std::size_t file_bytes_max = 1UL << 20;  // This limit leaves room for a CA bundle with many certificates.
 
 Result<std::string> read_file(const std::string& path) {
   base::FileText file = base::read_outside_file(path, file_bytes_max);

@@ -1,6 +1,6 @@
-// ServiceAccount: what the kubelet puts into a pod's folder for its service account: token, CA bundle, namespace. The
-// files are swapped behind a symbolic link at any time, so nothing is kept for long. Owned by the KubernetesSource.
-// The token appears in no text of this class, and must in none of its users.
+// ServiceAccount reads the token, the CA bundle and the namespace that the kubelet mounts into a pod. The kubelet can
+// replace these files through a symbolic link at any time, so nothing is cached for long. This class never puts the
+// token into a message, and its callers must not do so either. KubernetesSource owns it.
 #pragma once
 
 #include <string>
@@ -17,11 +17,14 @@ class ServiceAccount {
  public:
   explicit ServiceAccount(std::string folder) : folder_(std::move(folder)) {}
 
-  // At most `token_kept_max` old. not_found when there is none; malformed when it cannot stand in a header field.
+  // Returns the token, which is cached for at most `token_kept_max`. Fails with `not_found` if there is no token, and
+  // with `malformed` if it is not valid in an HTTP header.
   [[nodiscard]] base::Result<std::string> token(base::Instant now);
-  // Call it when the server has refused the token: the next call of token() reads the file.
+  // Drops the cached token, so that the next call of token() reads the file again. Call it when the API server has
+  // rejected the token.
   void forget_token() { token_.clear(); }
-  // PEM. Read anew each time. not_found, or malformed when it holds no certificate.
+  // Reads the CA bundle in PEM format, without caching it. Fails with `not_found` if the file is missing, and with
+  // `malformed` if it holds no certificate.
   [[nodiscard]] base::Result<std::string> ca_bundle() const;
   [[nodiscard]] base::Result<std::string> name_space() const;
   [[nodiscard]] const std::string& folder() const { return folder_; }

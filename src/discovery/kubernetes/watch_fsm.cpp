@@ -10,12 +10,14 @@ namespace whitewater::discovery {
 
 namespace {
 
-constexpr std::uint32_t pages_max = 1000;  // a page may be short, but a list has to end
+// The maximum number of pages in one LIST. The limit on pods does not guarantee that a LIST ends, because pages may be
+// short or empty.
+constexpr std::uint32_t pages_max = 1000;
 
 std::int64_t in_ms(base::Duration d) { return std::chrono::duration_cast<base::milliseconds>(d).count(); }
 
-// Whether asking for the same version again is useless: it is too old, newer than the server's, or too large for one
-// answer.
+// Returns true if a retry with the same resource version cannot succeed. That is the case if the version is too old or
+// newer than the server's, or if the response for it is too large.
 bool is_version_useless(const PodFailure& failure) {
   return failure.kind == PodFailure::Kind::gone || failure.kind == PodFailure::Kind::refused ||
          failure.kind == PodFailure::Kind::too_large;
@@ -62,7 +64,8 @@ std::vector<PodChange> KubernetesWatchFsm::on_page(PodPage page) {
   WW_ASSERT(!page.resource_version.empty());
   for (auto& pod : page.pods) keep(std::move(pod));
   const bool is_full = pages_.size() + own_pages_.size() == kubernetes_pods_max && !pods_.own().are_known();
-  if (is_full || ++page_count_ > pages_max) page.continue_token.clear();  // go on with what was read so far
+  // At either limit, request no more pages and continue with the pods read so far.
+  if (is_full || ++page_count_ > pages_max) page.continue_token.clear();
   continue_token_ = std::move(page.continue_token);
   if (!continue_token_.empty()) return {};
   version_ = std::move(page.resource_version);
@@ -76,7 +79,8 @@ std::vector<PodChange> KubernetesWatchFsm::on_page(PodPage page) {
   return changes;
 }
 
-// Kept apart, because the own pods may come last in a long list.
+// Adds `pod` to the LIST in progress. The pods of this member's StatefulSet are collected separately, so that they can
+// displace other pods if they come last in a list that is too long.
 void KubernetesWatchFsm::keep(Pod pod) {
   const bool is_own = pods_.own().include(pod.name);
   const bool is_full = pages_.size() + own_pages_.size() == kubernetes_pods_max;
@@ -102,7 +106,9 @@ void KubernetesWatchFsm::on_failure(const PodFailure& failure) {
   const bool was_newest = std::exchange(wants_newest_, wants_newest_ || is_version_useless(failure));
   restart_list();
   state_ = State::listing;
-  if (failure.kind == PodFailure::Kind::too_large && !was_newest) return;  // go on with pages at once
+  // If the response was too large, retry without a backoff. The retry asks for the newest version, for which the server
+  // splits the list into pages.
+  if (failure.kind == PodFailure::Kind::too_large && !was_newest) return;
   const bool is_throttled = failure.kind == PodFailure::Kind::throttled;
   back_off(is_throttled ? std::min(failure.retry_after, options_.retry_after_max) : base::Duration(0));
 }
@@ -125,7 +131,8 @@ void KubernetesWatchFsm::restart_list() {
   page_count_ = 0;
 }
 
-// Full jitter, anywhere up to the wait of the back-off, so that members that lost the same server do not all come back at once.
+// Schedules a wait of `at_least` plus a random duration of up to the current backoff (full jitter). The jitter keeps
+// members that have lost the same API server from all reconnecting at once.
 void KubernetesWatchFsm::back_off(base::Duration at_least) {
   ++failures_in_a_row_;
   const auto bound_ms = static_cast<std::uint64_t>(in_ms(backoff_.take_wait()));

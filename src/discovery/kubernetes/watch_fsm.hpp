@@ -1,15 +1,16 @@
-// KubernetesWatchFsm: which request comes next to know the pods (docs/decisions/0005): LIST, page by page, then WATCH
-// from its version, again and again. Holds the set of pods. Pure; owned by the KubernetesSource, which sends the
-// requests. Does not know HTTP beyond what a failure means.
+// KubernetesWatchFsm tracks the set of pods and chooses the next request to the Kubernetes API (docs/decisions/0005).
+// It runs a LIST page by page, and then repeats a WATCH from the list's resource version. It does no I/O, and knows of
+// HTTP only what the error statuses mean. KubernetesSource owns it and sends the requests.
 //
-// Which version a LIST asks for:
-//   1. "0", whatever the server has cached, the first time.
-//   2. Later at least the newest version seen, so that a server that lags behind does not bring back an older state.
-//   3. None, which means the newest, after an answer that says that the known version is of no use to the server (410,
-//      504, or any other refusal that is not about load), and after one that was too large: only for version "0" does a
-//      server ignore the limit of a page.
-// A stream that ends is continued from its newest version if it brought one, else the list is taken again. Versions are
-// opaque: they are compared for equality only.
+// A LIST chooses its resource version as follows:
+// 1. The first LIST asks for "0", which accepts whatever the server has cached.
+// 2. A later LIST asks for at least the newest version seen, so that a lagging server cannot return an older state.
+// 3. A LIST asks for no version, which means the newest, if the server could not use the known version (410, 504, or
+//    any other refusal that is not caused by load). It does the same after a response that was too large, because a
+//    server ignores the page limit only for version "0".
+//
+// If a watch stream has delivered a new version when it ends, the next WATCH continues from that version. Otherwise the
+// pods are listed again. Resource versions are opaque and are only compared for equality.
 #pragma once
 
 #include <cstdint>
@@ -25,19 +26,22 @@
 namespace whitewater::discovery {
 
 struct KubernetesWatchOptions {
-  // The own pod. It and the pods of its StatefulSet are never left out of a list that is too long. May be empty.
+  // The name of this member's pod, which may be empty. This pod and the other pods of its StatefulSet have priority if
+  // a list has too many pods to keep.
   std::string own_name;
   base::Duration backoff_min = base::milliseconds(800);
   base::Duration backoff_max = base::seconds(30);
-  base::Duration retry_after_max = base::seconds(300);  // a Retry-After above this is not believed
-  base::Duration healthy_after = base::seconds(2);      // a stream that lived so long starts the back-off anew
-  base::Duration watch_min = base::seconds(290);        // timeoutSeconds, plus up to
+  // A longer Retry-After from the server is reduced to this value.
+  base::Duration retry_after_max = base::seconds(300);
+  base::Duration healthy_after = base::seconds(2);  // A watch stream that has lasted this long resets the backoff.
+  // The timeoutSeconds of a WATCH is `watch_min` plus a random duration of up to `watch_spread`.
+  base::Duration watch_min = base::seconds(290);
   base::Duration watch_spread = base::seconds(60);
 };
 
 struct PodListRequest {
-  std::string resource_version;  // empty: the newest
-  std::string continue_token;    // a further page; then without a version
+  std::string resource_version;  // The resource version to ask for. An empty string asks for the newest state.
+  std::string continue_token;    // The token for the next page of a list. If it is set, `resource_version` is empty.
 };
 struct PodWatchRequest {
   std::string resource_version;
@@ -48,17 +52,18 @@ struct PodWait {
 };
 using PodStep = std::variant<PodListRequest, PodWatchRequest, PodWait>;
 
-// Why a request brought nothing, or a stream was left.
+// The reason why a request to the API server failed, or why a watch stream was abandoned.
 struct PodFailure {
   enum class Kind : std::uint8_t {
-    lost,       // no connection, cut, timed out, an empty or unreadable answer
-    gone,       // 410, or 504: the version is too old, or newer than what the server has
-    throttled,  // 429 or 503
-    too_large,  // more pods or bytes than one answer may have
-    refused,    // any other status
+    lost,       // The connection failed, broke or timed out, or the response was empty or unreadable.
+    gone,       // The server returned 410 or 504, because the resource version is too old, or newer than the server's.
+    throttled,  // The server returned 429 or 503.
+    too_large,  // The response had more pods or bytes than the limits allow.
+    refused,    // The server returned any other error status.
   };
   Kind kind = Kind::lost;
-  base::Duration retry_after{0};  // throttled: what the server asks for, 0 = nothing
+  // The delay that the server has requested with a `throttled` failure, or 0 if it requested none.
+  base::Duration retry_after{0};
 };
 [[nodiscard]] PodFailure failure_of_status(int http_status, base::Duration retry_after);
 
@@ -66,24 +71,28 @@ class KubernetesWatchFsm {
  public:
   KubernetesWatchFsm(KubernetesWatchOptions options, base::Rng rng);
 
-  // What to do now; draws the jitter. After a PodWait has passed, ask again.
+  // Returns the request to send or the delay to wait next, including random jitter. Call it again when the delay of a
+  // PodWait has passed.
   [[nodiscard]] PodStep next_step();
-  // Take the list again now, without waiting for anything.
+  // Makes the next step a new LIST, and cancels any pending backoff.
   void want_list();
-  // The answer to a PodListRequest. All changes come with the last page. Of a list that is too long the own pods are
-  // kept, and as many others as there is room for.
+  // Takes the response to a PodListRequest. All changes are returned with the last page of the list. If the list has
+  // too many pods, those of this member's StatefulSet are kept, and as many others as fit.
   std::vector<PodChange> on_page(PodPage page);
-  // An event of the running watch. After an error event is_watching() is false, and the stream is to be closed.
+  // Takes an event from the running watch and returns the changes. After an error event, is_watching() is false and the
+  // caller must close the stream.
   std::vector<PodChange> on_event(const WatchEvent& event);
-  // The request of the last step failed. A watch whose stream had begun ends by on_watch_end().
+  // Reports that the request from the last next_step() has failed. If a watch stream had already begun, call
+  // on_watch_end() instead.
   void on_failure(const PodFailure& failure);
   enum class StreamEnd : std::uint8_t { closed, unreadable };
-  // The stream ended `lived` after it began: by its time-out, by a cut, because of an error event, or because of a line
-  // that is no event, which would only come again.
+  // Reports that the watch stream has ended after running for `lived`. It may have timed out, lost its connection, or
+  // delivered an error event or an unreadable line. After an unreadable line the pods are listed again, because a
+  // resumed watch would deliver the same line.
   void on_watch_end(base::Duration lived, StreamEnd end);
 
   [[nodiscard]] bool is_watching() const { return state_ == State::watching; }
-  // A complete list was taken at least once.
+  // Returns true once at least one LIST has completed.
   [[nodiscard]] bool is_known() const { return is_known_; }
   [[nodiscard]] const PodSet& pods() const { return pods_; }
   [[nodiscard]] std::uint64_t list_count() const { return list_count_; }
@@ -99,12 +108,14 @@ class KubernetesWatchFsm {
   State state_ = State::listing;
   PodSet pods_;
   bool is_known_ = false;
-  bool wants_newest_ = false;     // the next list asks for no version
-  bool has_new_version_ = false;  // the running watch brought one
-  std::string version_;           // newest seen; empty before the first list
+  bool wants_newest_ = false;     // True if the next LIST must ask for the newest state instead of a resource version.
+  bool has_new_version_ = false;  // True if the running watch has delivered a new resource version.
+  std::string version_;           // The newest resource version seen. It is empty before the first LIST has completed.
   std::string continue_token_;
-  std::vector<Pod> pages_;      // of the list that is being taken, without own pods
-  std::vector<Pod> own_pages_;  // together at most kubernetes_pods_max
+  std::vector<Pod> pages_;  // The pods received so far in the current LIST, except those of this member's StatefulSet.
+  // The pods of this member's StatefulSet received so far in the current LIST. Together with `pages_`, there are at
+  // most kubernetes_pods_max.
+  std::vector<Pod> own_pages_;
   std::uint32_t page_count_ = 0;
   base::Backoff backoff_;
   base::Duration pending_wait_{0};
