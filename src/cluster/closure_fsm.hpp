@@ -18,7 +18,8 @@ inline constexpr std::int64_t stays_open_seconds = 3600;
 struct StoredClosure {
   bool is_closed = false;
   base::Index applied{};
-  base::Index changed_at{};  // The log index at which `is_closed` last changed (kv::Store::closure_index).
+  // The log index of the last command that closed or opened the cluster (kv::Store::closure_index).
+  base::Index changed_at{};
 };
 
 class ClosureFsm {

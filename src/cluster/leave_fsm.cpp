@@ -9,10 +9,10 @@ namespace whitewater::cluster {
 using base::Errc;
 
 namespace {
-// A member that is being removed redirects clients for at least calm_drain_delays and at most drain_delays_max times
-// the drain delay of a normal shutdown. It needs longer because a Kubernetes service notices a removal only through the
-// readiness probe, which may have to fail several times. Until then, a gap between two clients does not prove that no
-// more will arrive.
+// A member that is being removed redirects clients for between calm_drain_delays and drain_delays_max times the drain
+// delay of a normal shutdown, if the command's timeout allows. It needs that long because a Kubernetes service notices
+// a removal only through the readiness probe, which may have to fail several times. Until then, a gap between two
+// clients does not prove that no more will arrive.
 constexpr int calm_drain_delays = 3;
 constexpr int drain_delays_max = 10;
 }  // namespace

@@ -16,7 +16,8 @@ inline constexpr std::string_view cluster_domain_default = "cluster.local";
 
 struct ServiceName {
   std::string
-      // SERVICE_NAME, such as "whitewater-headless", "whitewater-headless.prod" or an absolute name ending in a dot.
+      // The service's name (SERVICE_NAME), such as "whitewater-headless" or "whitewater-headless.prod". It is absolute
+      // if it ends in a dot.
       service;
   std::string port_name;  // The name of the service's peer port (SERVICE_PORT_NAME), such as "raft".
   // The service's namespace (NAMESPACE). If it is empty, it is taken from the search list's "<ns>.svc.<domain>" entry,
