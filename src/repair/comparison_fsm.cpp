@@ -9,7 +9,8 @@
 namespace whitewater::repair {
 namespace {
 
-// What kv::AppliedDigests keeps, less a margin for what is applied between a survey and the question.
+// These constants describe which digests kv::AppliedDigests retains. They leave a margin for the entries that are
+// applied between a member's status report (Survey) and the hash request.
 constexpr std::uint64_t lasting_step = kv::AppliedDigests::lasting_step;
 constexpr std::uint64_t recent_entries = 1024;
 constexpr std::uint64_t lasting_entries = 512UL << 10;
@@ -20,7 +21,8 @@ bool is_comparable(const Survey& survey) { return survey.store == StoreState::wh
 
 Index round_down(Index index) { return Index(index.value / lasting_step * lasting_step); }
 
-// The entries since `compared` for which both members still have their digests; nothing if there are no new ones.
+// Returns the range of entries after `compared` for which both members still have digests, or nullopt if there are no
+// new entries to compare.
 std::optional<AppliedSubject> common_entries(const Survey& own, const Survey& other, Index compared) {
   const Index newest = std::max(own.applied, other.applied);
   const auto is_recent = [&](Index index) { return index + recent_entries > newest; };
@@ -137,7 +139,8 @@ bool ComparisonFsm::begin_trial(base::Instant now, const Surveys& surveys) {
   return true;
 }
 
-// Followers are asked before the leader, which has the least time.
+// Starts the comparison of one subject. An unthrottled pass asks the followers before the leader, which is the busiest
+// member.
 void ComparisonFsm::begin(Purpose purpose, Subject subject, const Surveys& surveys) {
   if (auto* range = std::get_if<RangeSubject>(&subject)) range->compacted = surveys.own().compacted;
   std::vector<NodeId> members;
@@ -175,7 +178,8 @@ bool ComparisonFsm::begin_range(base::Instant now, const Surveys& surveys) {
       surveys.of, [&](const auto& item) { return item.first != self_ && is_comparable(item.second); });
   const bool is_alone = own.configuration.members().size() == 1;
   if (!hurried_in_round_) hurried_in_round_ = surveys.round;
-  // The round that was under way when the hurry began may be too old to show that nobody is there.
+  // An unthrottled pass ends without a partner only after two more polling rounds. The round that was in progress when
+  // the pass began may be too old to show that no other member is available.
   const bool may_end_alone = pass_.is_hurried() && surveys.round >= *hurried_in_round_ + 2;
   if (!has_partner && !is_alone && !may_end_alone) return false;
   if (!pass_.is_running()) {
@@ -193,7 +197,7 @@ bool ComparisonFsm::begin_range(base::Instant now, const Surveys& surveys) {
 }
 
 void ComparisonFsm::on_answer(base::Instant /*now*/, MaybeAnswer answer) {
-  if (!trial_) return;  // the store was replaced meanwhile
+  if (!trial_) return;  // The store was replaced while the request was in flight.
   Trial& trial = *trial_;
   const NodeId member = trial.unasked.back();
   trial.unasked.pop_back();
@@ -228,7 +232,7 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
   std::set<NodeId> opponents = is_retry ? differences_.at(kind).opponents : std::set<NodeId>();
   const core::Configuration& configuration = surveys.own().configuration;
   for (const auto& [hash, members] : groups) {
-    // A single voter cannot confirm its own hash.
+    // A majority must have at least two members, because a single voter cannot confirm its own hash.
     const bool is_majority =
         members.size() > 1 && core::is_quorum(configuration, [&](NodeId voter) { return members.contains(voter); });
     if (is_majority && (hash == own || !(doubts_majority_ || has_forks_))) {
@@ -238,7 +242,7 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
     }
     if (hash != own) opponents.insert(members.begin(), members.end());
   }
-  // A member that is only away still disagrees.
+  // A member that disagreed earlier still counts as disagreeing if it is merely unreachable now.
   std::erase_if(opponents, [&](NodeId member) {
     const Survey* survey = surveys.find(member);
     return groups.at(own).contains(member) || trial.without.contains(member) || !configuration.contains(member) ||
@@ -255,13 +259,15 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
     differences_.at(kind).opponents = std::move(opponents);
     differences_.at(kind).sentence = sentence;
   } else if (differences_.try_emplace(kind, Difference{trial.subject, std::move(opponents), sentence, now}).second) {
-    // A member that has started since cannot say what it applied, but it can hash its records.
+    // Compare all records too. A member that has restarted since has no digests of the entries that it applied, but it
+    // can still hash its records.
     if (std::holds_alternative<AppliedSubject>(trial.subject) && !pass_.is_hurried()) hurry(now, surveys.own());
   }
   return std::nullopt;
 }
 
-// Only one difference of a kind is kept, so the records are compared once more.
+// Removes a resolved difference and starts a new pass. Only one difference of each kind is kept, so the pass has to
+// find any others.
 void ComparisonFsm::close_difference(base::Instant now, std::size_t kind, const Survey& own) {
   differences_.erase(kind);
   proven_at_.reset();

@@ -1,5 +1,5 @@
-// What a start makes of a store and a log that do not fit together, or of which one is damaged. Pure values; used by the
-// server's start and the simulator's.
+// Helps a starting member to decide what to do if its store and its log do not match, or if either is damaged. The code
+// does no I/O. Both the server and the simulator use it at startup.
 #pragma once
 
 #include <optional>
@@ -11,29 +11,32 @@
 
 namespace whitewater::repair {
 
-// A store that did not open, that the log does not reach back to, or that was found to differ before the start.
+// A store that cannot be used at startup. Either it failed to open, or the log does not reach back to it, or it was
+// found to differ from the majority before the restart.
 struct DamagedStore {
   std::string sentence;
   StoreState state = StoreState::none;
-  std::shared_ptr<const kv::Remains> remains{};  // only if it is holed
+  // The part of the store that is still readable. It is set only if `state` is StoreState::holed.
+  std::shared_ptr<const kv::Remains> remains{};
   std::uint64_t size_bytes = 0;
 };
 
-// `remains` may be null.
+// Classifies a damaged store. `remains` is its readable part, and may be null.
 [[nodiscard]] DamagedStore damaged_store(std::string sentence, std::shared_ptr<const kv::Remains> remains, bool differs,
                                          std::uint64_t size_bytes);
 
 enum class Fit : std::uint8_t {
   fits,
-  store_is_ahead,   // the log has lost its end, and perhaps a vote with it
-  store_is_behind,  // the log begins later
+  store_is_ahead,   // The store is ahead of the log. The log has lost its end, and perhaps a vote with it.
+  store_is_behind,  // The log starts after the store's last entry, and leaves a gap.
 };
 [[nodiscard]] Fit fit_of(const log::RecoveredLog& log, Index stored, const std::optional<core::TermRun>& installed);
 
-// What the notes say that this member has acknowledged; index zero: nothing.
+// Returns the newest entry that this member has acknowledged according to its stored record of acknowledgements. The
+// index is zero if there is none.
 [[nodiscard]] EntryId own_note(NodeId self, const std::vector<core::Acknowledged>& acknowledged);
-// For a member whose store is damaged: the newest entry of its log that is known to be committed. The replica begins there,
-// so that it need not hold a long log in memory.
+// Returns the newest entry of the log that is known to be committed, for a member whose store is damaged. The replica
+// starts from that entry, so that it need not hold a long log in memory.
 [[nodiscard]] Index committed_at_start(const log::RecoveredLog& log, Index stored, EntryId noted);
 
 }  // namespace whitewater::repair

@@ -8,7 +8,8 @@ namespace whitewater::repair {
 namespace {
 
 constexpr base::Duration view_idle_max = base::seconds(60);
-// The asker's range is small. Here it may be much larger only if a compaction has not erased its records yet.
+// The maximum number of bytes to read for one hash. The requester chooses a small range. The same range can be much
+// larger on this member only if a compaction has not erased its records here yet.
 constexpr std::size_t hashed_bytes_max = 256UL << 20;
 constexpr std::size_t doubts_max = 256UL << 10;
 
@@ -26,7 +27,8 @@ void StoreRead::run() {
   }
 }
 
-// The digests of the records are added up, so that obsolete ones can be taken out afterwards. A tombstone that is compacted may be erased already, and no read can tell.
+// Hashes a range as the sum of its records' digests, so that obsolete puts can be subtracted afterwards. Compacted
+// tombstones are skipped, because a member may have erased them already, which no read can detect.
 void StoreRead::hash_range() {
   const auto add = [this](kv::RecordId id, std::string_view bytes) {
     if (id.sub >= kv::record_sub_lease) return;
@@ -110,7 +112,8 @@ Answer Donor::finish(StoreRead read, const Holdings& holdings) const {
   if (!read.has_doubts_) return read.is_hash_ ? Answer(read.hash_) : Answer(std::move(read.piece_));
   const kv::Store& store = *holdings.store;
   const kv::Revision compacted = read.range_.compacted;
-  // The index has forgotten records that the question still counts.
+  // Refuse if the index has been compacted further than the request assumes. It has then forgotten records that the
+  // request still counts.
   if (store.history_start() > compacted) return Refusal::not_now;
   if (read.is_hash_) {
     for (const StoreRead::Doubt& doubt : read.doubts_) {

@@ -1,5 +1,6 @@
-// Donor: answers the questions about this member's store, whole or damaged: views, records and hashes. It decides on the
-// store's thread, and hands the reading out as a StoreRead that any thread may run. Pure.
+// Donor serves requests for views, records and hashes of this member's store, whether that is intact or damaged. It
+// makes its decisions on the store's thread and does no I/O itself. It returns the actual reading as a StoreRead, which
+// any thread may run.
 #pragma once
 
 #include <map>
@@ -14,23 +15,25 @@
 
 namespace whitewater::repair {
 
-// What there is to give.
+// The store data that this member can offer to other members.
 struct Holdings {
   StoreState state = StoreState::none;
-  const kv::Store* store = nullptr;              // if it has opened, and so has an index
-  std::shared_ptr<const kv::Remains> remains{};  // unless the store is whole and has opened
+  const kv::Store* store = nullptr;  // The store, if it could be opened and therefore has a key index. Otherwise null.
+  // The readable part of a damaged store. It is null if the store is intact and open.
+  std::shared_ptr<const kv::Remains> remains{};
   bool is_disputed = false;
 };
 
-// Made and destroyed on the store's thread.
+// A read from the store that Donor has prepared for a request. It must be created and destroyed on the store's thread.
 class StoreRead {
  public:
-  // Any thread. Damage that it meets ends it without a result; the store has taken note of it then.
+  // Performs the read, on any thread. If the read finds damage, it ends without a result, and the store records the
+  // damage.
   void run();
 
  private:
   friend class Donor;
-  // A put that a compaction may have made obsolete. Only the index can tell.
+  // A put that a compaction may have made obsolete. Only the store's key index can determine whether it has.
   struct Doubt {
     kv::RecordId id;
     std::string key;
@@ -57,20 +60,20 @@ class Donor {
  public:
   using Reply = std::variant<Answer, StoreRead>;
 
-  // The ids of its views follow `first_view`, which no earlier process has used.
+  // The ids of the views start after `first_view`. No earlier process may have used these ids.
   explicit Donor(std::uint64_t first_view, std::size_t piece_bytes = piece_bytes_max)
       : last_view_(first_view), piece_bytes_(piece_bytes) {}
 
-  // The view's term is left to the caller.
+  // Opens a view of the store for the member `asker`. The caller must fill in View::term.
   [[nodiscard]] Answer open_view(base::Instant now, NodeId asker, const Holdings& holdings);
   [[nodiscard]] Reply read(base::Instant now, NodeId asker, const RecordsQuestion& question, const Holdings& holdings);
   [[nodiscard]] Reply hash(const HashQuestion& question, const Holdings& holdings) const;
-  // After the read has run.
+  // Builds the response from a StoreRead whose run() has finished.
   [[nodiscard]] Answer finish(StoreRead read, const Holdings& holdings) const;
 
-  // An open view keeps erased records on the disk.
+  // Closes the views that have been idle for too long, because an open view keeps erased records on the disk.
   void close_unused_views(base::Instant now);
-  // The store is damaged or replaced. Reads that are under way give no answer.
+  // Closes all views, and makes the reads in flight end in a refusal. Call it when the store is damaged or replaced.
   void forget_store();
 
  private:
@@ -83,7 +86,7 @@ class Donor {
   std::uint64_t last_view_;
   std::size_t piece_bytes_;
   std::uint64_t generation_ = 0;
-  std::map<NodeId, OpenView> views_;  // by the member that has asked
+  std::map<NodeId, OpenView> views_;  // The open views, by the member that requested them.
 };
 
 }  // namespace whitewater::repair

@@ -7,10 +7,13 @@
 namespace whitewater::repair {
 namespace {
 
-// A log that is this much longer than the own one is not copied: its member's store is.
+// Another member's log is not copied if it is this many entries longer than this member's. That member's store is
+// copied instead.
 constexpr std::uint64_t foreign_entries_max = 100'000;
 constexpr std::uint64_t silent_rounds_max = 100;
-constexpr std::size_t fetched_bytes_max = 1UL << 30;  // as much as a start keeps of a whole log
+// The limit on the total size of the fetched entries. It equals the amount of an intact log that a member keeps in
+// memory at startup.
+constexpr std::size_t fetched_bytes_max = 1UL << 30;
 
 }  // namespace
 
@@ -39,7 +42,7 @@ LogRepairFsm::Action LogRepairFsm::wait(Condition condition, std::string remedy)
 LogRepairFsm::Action LogRepairFsm::next(const Policy& policy) {
   if (!fetch_) {
     if (std::exchange(are_surveys_spent_, true)) return AskAll{};
-    // What needs no other member is always done.
+    // The policy applies only once other members are involved. A repair from this member's own data is always allowed.
     if (const auto hindrance = hindrance_of(policy); hindrance && surveys_.round != 0) {
       standing_ = *hindrance;
       return AskAll{};
@@ -56,8 +59,8 @@ LogRepairFsm::Action LogRepairFsm::next(const Policy& policy) {
   return std::exchange(log_, {});
 }
 
-// A majority that is ready has every committed entry. Once the leader has read its whole store, nothing on this disk is
-// the last copy.
+// Decides whether the member may give up its data and rejoin as a new member. A ready majority has every committed
+// entry. Once the leader has also read and compared its whole store, nothing on this disk can be the last copy.
 LogRepairFsm::Action LogRepairFsm::rejoin() {
   const auto leader = surveys_.leader_of_others();
   if (!leader) {
@@ -74,8 +77,9 @@ LogRepairFsm::Action LogRepairFsm::rejoin() {
   return Rejoin{!lacks_room_};
 }
 
-// Where the new log may begin, the best first. A whole store makes up for everything before its end. Without one the log
-// has to reach back to a store from which the own one can be mended.
+// Returns the indexes after which the new log may start, in order of preference. An intact store replaces every entry
+// up to its last one. If no store is intact, the log must reach back to a store from which this member's store can be
+// repaired.
 std::vector<Index> LogRepairFsm::bases() const {
   const Survey& own = surveys_.own();
   std::vector<Index> whole;
@@ -91,17 +95,19 @@ std::vector<Index> LogRepairFsm::bases() const {
   bases.insert(bases.end(), whole.begin(), whole.end());
   if (surveys_.round == 0) return bases;
   bases.emplace_back(0);
-  // A silent member may have the only whole store, and need the entries that would be dropped here.
+  // Wait for unreachable voters before dropping any entries. One of them may have the only intact store, and need those
+  // entries.
   if (!surveys_.have_all_voters_answered() && surveys_.round < silent_rounds_max) return bases;
-  // The holes of these stores may need every entry that can still be had.
+  // Keep as many entries as are still available, because repairing the gaps in the damaged stores may need all of them.
   if (!holed.empty() && lacking_ < holed.back()) bases.push_back(lacking_);
   bases.insert(bases.end(), holed.begin(), holed.end());
   return bases;
 }
 
-// Where the new log may end, the best first. It must hold every entry that this member has helped to commit, which any log
-// does that is not older than the own one. An older one will do if it shows that the entries behind it were never
-// committed. Each voter has to answer for that: a leader that still counted on this member could commit them yet.
+// Returns the entries at which the new log may end, in order of preference. The new log must hold every entry that this
+// member has helped to commit. Any log that is at least as up to date as this member's does so. An older log is enough
+// if the entries after it were provably never committed. That proof needs an answer from every voter, because a leader
+// that still counts this member's acknowledgement could yet commit them.
 std::vector<EntryId> LogRepairFsm::ends() const {
   const EntryId own = surveys_.own().last;
   EntryId oldest = own;
@@ -112,11 +118,13 @@ std::vector<EntryId> LogRepairFsm::ends() const {
   for (const auto& [member, survey] : surveys_.of) {
     if (survey.store == StoreState::whole || survey.store == StoreState::holed) others.push_back(survey.stored);
     if (survey.knows_vote) others.push_back(survey.last);
-    // The majority may have lost entries too, so every whole one is kept.
+    // The end of every intact span is a candidate too, so that no intact entry is dropped. The majority may also have
+    // lost entries.
     for (const log::EntrySpan& span : survey.spans) others.push_back({span.last, span.term});
   }
   std::erase_if(others, [&](const EntryId& end) { return is_older(end, oldest) || end.term.is_zero(); });
-  // First the nearest of the newer ones, then the nearest of the older ones.
+  // Ends that are not older than this member's come first, and then the older ones. In each group, the closest comes
+  // first.
   std::ranges::sort(others, [&](const EntryId& a, const EntryId& b) {
     if (is_older(a, own) != is_older(b, own)) return is_older(b, own);
     return is_older(a, own) ? is_older(b, a) : is_older(a, b);
@@ -133,14 +141,15 @@ bool LogRepairFsm::begin_fetch() {
   const std::vector<EntryId> all_ends = ends();
   for (const Index base : bases()) {
     for (const EntryId& end : all_ends) {
-      // The own store must not get ahead of the log.
+      // The new log must not end before this member's store does.
       if (end.index < own.stored.index) continue;
       if (end.index > std::max(base, own.last.index) + foreign_entries_max) continue;
       const auto term = surveys_.term_at(end, base);
       const bool is_committed = term && (base == own.stored.index || term == surveys_.committed_term(base));
       auto plan = surveys_.plan(base, end);
       if (!is_committed || !plan) continue;
-      // No vote was given in a term that this member had not reached.
+      // If the new log ends in a later term, adopt that term without a vote. This member cannot have voted in a term
+      // that it had not reached.
       log_ = {end.term > hard_state_.term ? core::HardState{end.term, {}} : hard_state_, {base, *term}, {}};
       fetched_bytes_ = 0;
       fetch_.emplace(std::move(*plan));

@@ -1,7 +1,9 @@
-// LogRepairFsm: what a member does whose log does not open, before it takes part again (docs/decisions/0022). If it still
-// knows its vote, it puts a whole log together from the entries of all members. If not, it joins as a new member, and
-// only beside a ready majority. It waits for as long as neither is possible, and changes nothing meanwhile. Pure; its
-// owner asks the members and writes the new log.
+// LogRepairFsm decides how a member whose log cannot be opened recovers before it takes part in Raft again
+// (docs/decisions/0022). If the member still knows its vote, it assembles an intact log from the entries of all
+// members. Otherwise it rejoins as a new member, but only when a majority is ready without it. While neither is
+// possible, it waits and changes nothing.
+//
+// The class does no I/O. Its owner sends the requests and writes the new log.
 #pragma once
 
 #include <deque>
@@ -15,19 +17,21 @@ namespace whitewater::repair {
 
 struct NewLog {
   core::HardState hard_state;
-  EntryId base;  // before the first entry; committed
+  EntryId base;  // The committed entry that precedes the first element of `entries`.
   std::deque<core::Entry> entries;
 };
 
 class LogRepairFsm {
  public:
-  struct AskAll {};  // for their surveys, after a pause unless it is the first time
+  // The action that requests the status (Survey) of every member. The owner pauses before each round except the first.
+  struct AskAll {};
   struct Rejoin {
-    bool keeps_old_data = true;  // false: the volume has no room for both
+    bool keeps_old_data = true;  // False if the volume has no room for both the old data and the new.
   };
   using Action = std::variant<Ask, AskAll, NewLog, Rejoin>;
 
-  // `surveys` holds the own one alone. `lacks_room`: for another store beside the own one.
+  // `surveys` must hold only this member's own status. `lacks_room` is true if the volume has no room for a second
+  // store.
   LogRepairFsm(Surveys surveys, core::HardState hard_state, bool lacks_room);
 
   [[nodiscard]] Action next(const Policy& policy);
@@ -52,7 +56,7 @@ class LogRepairFsm {
   std::optional<EntryFetch> fetch_;
   NewLog log_;
   std::size_t fetched_bytes_ = 0;
-  Index lacking_;  // the last entry of the own log that is whole nowhere
+  Index lacking_;  // The last entry of this member's log of which no member has an intact copy.
   Standing standing_ = asking_the_others();
 };
 

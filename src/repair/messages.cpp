@@ -12,7 +12,8 @@ namespace {
 constexpr std::size_t meta_bytes_max = kv::configuration_bytes_max + 64;
 constexpr std::size_t records_bytes_max = piece_bytes_max + kv::record_bytes_max + 64;
 
-// Each message lists its fields once, in `fields`, for a Writer and for a Reader.
+// Encodes the fields of a message. Each message lists its fields once, in an overload of fields() that both Writer and
+// Reader use.
 class Writer {
  public:
   explicit Writer(std::string& out) : out_(out) {}
@@ -107,7 +108,7 @@ class Reader {
   bool is_valid_ = true;
 };
 
-// `Wanted`, const for a Writer.
+// Matches `Wanted` with or without const, because a Writer gets const messages and a Reader gets mutable ones.
 template <class Given, class Wanted>
 concept Is = std::is_same_v<std::remove_const_t<Given>, Wanted>;
 

@@ -1,6 +1,8 @@
-// What members ask each other to mend damage and to compare their stores, outside of Raft and without a leader. A member
-// asks itself in the same way. Plain values and their bounded codec (docs/internals/wire-protocol.md#repair). No question
-// changes the data of the member that answers it.
+// The requests and responses that members exchange to repair damage and to compare their stores. They work outside of
+// Raft and need no leader. A member queries its own data with the same requests. No request changes the data of the
+// member that serves it.
+//
+// This file has plain values and a codec with size limits (docs/internals/wire-protocol.md#repair).
 #pragma once
 
 #include <map>
@@ -24,39 +26,42 @@ using base::Term;
 using core::EntryId;
 
 inline constexpr std::size_t survey_spans_max = 4096;
-// Of an answer with entries or records. A single one may be larger.
+// The size limit for a response with entries or records. A response with a single entry or record may exceed it.
 inline constexpr std::size_t piece_bytes_max = 512UL << 10;
 
 enum class StoreState : std::uint8_t {
-  none = 0,     // nothing of it can be read
-  whole = 1,    // as far as its member knows
-  holed = 2,    // some of its records may be unreadable; the others are right
-  differs = 3,  // from the majority, so that none of its records is trusted
+  none = 0,     // No part of the store can be read.
+  whole = 1,    // The store is intact, as far as its member knows.
+  holed = 2,    // Some records may be unreadable, but the readable ones are correct.
+  differs = 3,  // The store differs from the majority's, so none of its records is trusted.
 };
 
-// What the last comparison of the whole store has shown, if it is recent.
+// The result of the last comparison of the whole store with other members. It is `none` if there is no recent result,
+// and `partial` if no other member could confirm some of the records.
 enum class Proof : std::uint8_t { none = 0, partial = 1, whole = 2 };
 
-// What a member holds, and how it is.
+// One member's status report for repairs: what its log and its store hold, and their condition.
 struct Survey {
-  bool knows_vote = false;            // and where its log ends
-  bool is_ready = false;              // its store is whole and has caught up with a leader that it hears
-  bool is_leader = false;             // and has committed an entry of its term
-  EntryId last;                       // the end of its log, or a later entry that it knows to have lost
-  EntryId committed;                  // the newest that it knows of; it need not hold it
-  std::vector<log::EntrySpan> spans;  // its whole entries, if they were asked for
-  core::Configuration configuration;  // the newest that it holds; may be empty
+  bool knows_vote = false;  // Whether the member knows its vote and where its log ends.
+  bool is_ready = false;    // Whether the member's store is intact, and it has a leader and has caught up with it.
+  bool is_leader = false;   // Whether the member is the leader and has committed an entry of its term.
+  EntryId last;             // The last entry of the member's log, or a later entry that it knows it has lost.
+  EntryId committed;        // The newest committed entry that the member knows of. Its log need not contain that entry.
+  // The ranges of intact entries in the member's log. They are filled in only on request.
+  std::vector<log::EntrySpan> spans;
+  core::Configuration configuration;  // The newest cluster configuration that the member has. It may be empty.
 
   StoreState store = StoreState::none;
-  EntryId stored;  // the last entry in the store that it offers; term zero: not known
+  EntryId stored;  // The last entry in the store that the member offers to others. The term is zero if it is unknown.
   std::uint64_t store_bytes = 0;
-  // Of a whole store that is in use; else zero.
+  // The next four fields describe a store that is intact and in use. For any other store they are zero.
   Index applied;
   Index digests_from;
   kv::Revision revision = 0;
   kv::Revision compacted = 0;
   Proof proof = Proof::none;
-  bool has_difference = false;  // from another member, which no majority has decided
+  // Whether the member's store differs from another member's, and no majority has resolved the difference.
+  bool has_difference = false;
 
   Report report;
   bool operator==(const Survey&) const = default;
@@ -64,52 +69,53 @@ struct Survey {
 
 struct SurveyQuestion {
   bool wants_spans = false;
-  bool wants_proof = false;   // compare the whole store now, unless that has just been done
-  bool begins_check = false;  // `whitewater check`
+  bool wants_proof = false;   // Asks the member to compare its whole store now, unless it has just done so.
+  bool begins_check = false;  // Asks the member to start the checks of `whitewater check`.
   bool operator==(const SurveyQuestion&) const = default;
 };
 
 struct EntriesQuestion {
   Index first;
   Index last;
-  Term term;  // of each of them
+  Term term;  // The term of every requested entry.
   bool operator==(const EntriesQuestion&) const = default;
 };
 struct Entries {
-  std::vector<core::Entry> entries;  // from `first` on, at least one
+  std::vector<core::Entry> entries;  // At least one entry, starting at EntriesQuestion::first.
   bool operator==(const Entries&) const = default;
 };
 
-// Opens a view of the store, in place of the asker's last one.
+// Asks a member to open a view of its store. The view replaces the one that the requester opened before.
 struct ViewQuestion {
   bool operator==(const ViewQuestion&) const = default;
 };
 struct View {
   std::uint64_t id = 0;
   kv::StoreMeta meta;
-  Term term;                     // of meta.applied; zero: not known
-  kv::Revision erased_upto = 0;  // records that a compaction up to here has made obsolete may be gone
-  bool has_index = false;        // so that it can leave obsolete puts out
+  Term term;  // The term of the entry meta.applied, or zero if it is unknown.
+  // The store may already have erased the records that a compaction up to this revision has made obsolete.
+  kv::Revision erased_upto = 0;
+  bool has_index = false;  // Whether the store has a key index, which lets it omit obsolete puts.
   bool operator==(const View&) const = default;
 };
 
-// Answered with a kv::RecordPiece.
+// Requests the records in (after, upto] from an open view. The response is a kv::RecordPiece.
 struct RecordsQuestion {
   std::uint64_t view = 0;
   kv::RecordId after;
   kv::RecordId upto;
-  kv::Revision compacted = -1;  // leave out the puts that this compaction makes obsolete
+  kv::Revision compacted = -1;  // The response should omit the puts that a compaction to this revision makes obsolete.
   bool operator==(const RecordsQuestion&) const = default;
 };
 
-// The records of keys in (after, upto] that a read can reach after the compaction.
+// Selects, for hashing, the key records in (after, upto] that are still readable after a compaction to `compacted`.
 struct RangeSubject {
   kv::RecordId after;
   kv::RecordId upto;
   kv::Revision compacted = -1;
   bool operator==(const RangeSubject&) const = default;
 };
-// What the entries (after, upto] have done, and the leases and users after them.
+// Selects, for hashing, the effects of the log entries in (after, upto], and the leases and users after these entries.
 struct AppliedSubject {
   Index after;
   Index upto;
@@ -119,20 +125,21 @@ using Subject = std::variant<RangeSubject, AppliedSubject>;
 
 struct HashQuestion {
   Subject subject;
-  std::optional<std::uint64_t> hash;  // the asker's. If the own one is another, this member looks into it too
-  std::uint32_t bytes_max = 0;        // not zero: a range may end after about so many
+  // The requester's hash. If the responder's hash is different, the responder investigates the difference too.
+  std::optional<std::uint64_t> hash;
+  std::uint32_t bytes_max = 0;  // If not zero, the responder may end a range early after reading about this many bytes.
   bool operator==(const HashQuestion&) const = default;
 };
 struct Hash {
   std::uint64_t hash = 0;
-  kv::RecordId upto;  // of a range
+  kv::RecordId upto;  // For a RangeSubject, the end of the range that was actually hashed.
   std::uint64_t read_bytes = 0;
   bool operator==(const Hash&) const = default;
 };
 
 enum class Refusal : std::uint8_t {
-  not_now = 1,  // this member is behind, or busy
-  gone = 2,     // asking again is of no use
+  not_now = 1,  // The member lags behind or is busy, so a retry may succeed.
+  gone = 2,     // The data is not available, and a retry will not help.
 };
 
 using Question = std::variant<SurveyQuestion, EntriesQuestion, ViewQuestion, RecordsQuestion, HashQuestion>;
@@ -140,11 +147,12 @@ using Answer = std::variant<Survey, Entries, View, kv::RecordPiece, Hash, Refusa
 
 [[nodiscard]] std::string encode(const Question& question);
 [[nodiscard]] std::string encode(const Answer& answer);
-// Errors: malformed.
+// Both decoders return the error `malformed` for invalid input.
 [[nodiscard]] base::Result<Question> decode_question(std::string_view bytes);
 [[nodiscard]] base::Result<Answer> decode_answer(std::string_view bytes);
 
-// What a state machine wants to know next. Its owner hands it the answer, or nothing if none has come.
+// A request that a state machine wants sent to `member`. The owner passes the response back, or nullopt if none has
+// arrived.
 struct Ask {
   NodeId member;
   Question question;

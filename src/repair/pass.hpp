@@ -1,5 +1,5 @@
-// Pass: the pace and the progress of reading everything again and again, for the scrub and for the comparison. Pure; its
-// owner knows what is read, and where it has got to.
+// Pass paces a repeated read of all data and tracks its progress. The scrub and the comparison of stores both use it.
+// It does no I/O: its owner knows what is read, and keeps the read position.
 #pragma once
 
 #include <cstdint>
@@ -11,18 +11,21 @@
 namespace whitewater::repair {
 
 struct PaceOptions {
-  std::uint64_t rate_bytes = 1UL << 20;            // a second; 0: only hurried passes run
-  base::Duration interval = base::seconds(86400);  // a pass ends at least this often
-  // From the beginning of one pass to that of the next, unless `interval` allows less.
+  // The read rate in bytes per second. If it is 0, only the passes started by Pass::hurry() run.
+  std::uint64_t rate_bytes = 1UL << 20;
+  base::Duration interval = base::seconds(86400);  // A pass completes at least this often.
+  // The minimum time from the start of one pass to the start of the next, unless `interval` requires a shorter one.
   base::Duration rest_min = base::seconds(3600);
-  std::uint64_t rest_factor = 128;  // and so many times what the pass takes at its rate
+  // Passes also start at least this many times as far apart as one pass takes at `rate_bytes`, unless `interval`
+  // requires less.
+  std::uint64_t rest_factor = 128;
 };
 
-// What an earlier process has left.
+// The progress of the passes that an earlier process has saved.
 struct PassStart {
   base::Duration age{0};
   bool has_ever_ended = false;
-  std::optional<std::uint64_t> done_bytes{};  // of a pass that it has not finished
+  std::optional<std::uint64_t> done_bytes{};  // The number of bytes that an unfinished pass had read, if there was one.
 };
 
 class Pass {
@@ -31,11 +34,13 @@ class Pass {
 
   void set_options(PaceOptions options) { options_ = options; }
   [[nodiscard]] bool is_on() const { return options_.rate_bytes != 0; }
-  // When the next pass may begin, or the running one may read on; nothing: not by itself.
+  // Returns when the next pass may start, or when the running pass may read more. Returns nullopt if periodic passes
+  // are turned off and hurry() has not started one.
   [[nodiscard]] std::optional<base::Instant> due_at() const;
-  // True if it goes on where an earlier process has stopped; else the owner starts over.
+  // Starts a pass. Returns true if it resumes the pass of an earlier process. Otherwise the owner must read from the
+  // beginning.
   [[nodiscard]] bool begin(base::Instant now, std::uint64_t total_bytes);
-  // Begins one that is not paced, in place of the running one. The owner starts over.
+  // Starts a pass without a rate limit, which replaces any running pass. The owner must read from the beginning.
   void hurry(base::Instant now, std::uint64_t total_bytes);
   void on_read(base::Instant now, std::uint64_t bytes);
   void end(base::Instant now);

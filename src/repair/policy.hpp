@@ -1,4 +1,5 @@
-// Policy: whether a member may mend itself from others. Pure; its owner keeps it current.
+// Policy determines whether a member may repair itself from other members. It is a plain value that its owner keeps up
+// to date.
 #pragma once
 
 #include <algorithm>
@@ -11,12 +12,12 @@
 namespace whitewater::repair {
 
 struct Policy {
-  bool is_on = true;  // auto_repair
+  bool is_on = true;  // The value of the option auto_repair.
   std::uint32_t repairs_in_a_day = 0;
   std::uint32_t repairs_per_day_max = UINT32_MAX;
 };
 
-// What a damaged member is and does.
+// The condition of a damaged member, and a description of what it is doing about the damage.
 struct Standing {
   Condition condition = Condition::mending;
   std::string remedy;
@@ -33,7 +34,7 @@ struct Standing {
 
 [[nodiscard]] inline Standing asking_the_others() { return {Condition::mending, "asking the other members"}; }
 
-// Nothing if it may.
+// Returns why the policy forbids a repair, or nullopt if it allows one.
 [[nodiscard]] inline std::optional<Standing> hindrance_of(const Policy& policy) {
   if (!policy.is_on) return Standing{Condition::left_alone, "auto_repair is off, so nothing is mended"};
   if (policy.repairs_in_a_day < policy.repairs_per_day_max) return std::nullopt;

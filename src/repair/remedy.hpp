@@ -1,4 +1,4 @@
-// RemedyKind: the cases of a repair for which `doctor` and `check` have advice of their own. Pure.
+// RemedyKind lists the repair situations for which `doctor` and `check` give specific advice. The code does no I/O.
 //
 // A repair::Report has no field for the kind on the wire or in JSON. Instead, the remedy's text contains the kind's
 // marker, and the two decoders of a report recover the kind from it. Members of all versions rely on these markers, so

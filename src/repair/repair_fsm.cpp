@@ -10,7 +10,7 @@ namespace {
 
 constexpr int hurried_surveys_per_interval = 10;
 
-// The entries in memory are whole, whatever has become of them on the disk.
+// Adds the entries that are cached in memory to `spans`. They are intact even if their copies on disk are damaged.
 void add_cached_spans(const core::LogView& log, std::vector<log::EntrySpan>& spans) {
   Index last = log.last_index();
   for (auto run = log.terms().rbegin(); run != log.terms().rend() && last >= log.cached_from(); ++run) {
@@ -39,7 +39,7 @@ RepairFsm::RepairFsm(RepairOptions options, const replica::MemberFsm& member, co
 
 void RepairFsm::look(base::Instant now) {
   const replica::Replica& replica = member_.replica();
-  // The mended store may be damaged in turn before it has caught up.
+  // Damage also counts as new if it hits a repaired store that has not caught up yet.
   const bool is_new = !damaged_ || (has_index_ && damaged_->state == StoreState::whole);
   if (node().is_store_damaged() && is_new) {
     const auto failure = replica.store().failure();
@@ -153,7 +153,8 @@ bool RepairFsm::is_leaderless(base::Instant now) const {
   return leaderless_since_ && now - *leaderless_since_ >= options_.leaderless_limit;
 }
 
-// The member with the newest log may be damaged, or out of the others' reach.
+// Returns whether an election seems blocked. That can happen if the member with the newest log is damaged, or if the
+// others cannot reach it.
 bool RepairFsm::is_election_stuck(base::Instant now) const {
   const auto is_damaged = [](const auto& item) { return item.second.report.condition != Condition::whole; };
   const auto has_leader = [](const auto& item) { return item.second.is_ready; };
@@ -167,7 +168,7 @@ bool RepairFsm::asks_beyond_configuration() const {
          (node().leader().is_zero() && (node().awaits_newer_log() || node().missing()));
 }
 
-// An entry that is whole nowhere holds no election up.
+// A log's end excludes entries that no member has intact, so that such entries do not block an election.
 std::map<NodeId, EntryId> RepairFsm::log_ends() const {
   const Index committed = surveys_.newest_committed().index;
   std::map<NodeId, EntryId> ends;
@@ -200,13 +201,14 @@ base::Duration RepairFsm::survey_pause() const {
   return options_.comparison.interval / (is_awaited ? hurried_surveys_per_interval : 1);
 }
 
-// First what is committed, then the newest log.
+// Returns the entries that this member should fetch next, if any. Committed entries come first, and then the rest of
+// the newest log.
 std::optional<RepairFsm::Gap> RepairFsm::gap(base::Instant now) const {
   const EntryId committed = id_at(node().committed());
   if (node().has_unreadable_entry() && !node().is_store_damaged() && !hindrance_of(policy_)) {
     return Gap{id_at(node().handed_to_apply()), committed};
   }
-  // A new member stays without entries, because a leader takes in only such members.
+  // A new member does not fetch entries, because a leader admits only members whose log is empty.
   const auto counts_on_it = [&](const auto& item) { return item.second.configuration.is_voter(surveys_.self); };
   const bool is_new = node().log().last_index().is_zero() && std::ranges::none_of(surveys_.of, counts_on_it);
   if (!is_election_stuck(now) || is_new) return std::nullopt;
@@ -220,7 +222,8 @@ std::optional<RepairFsm::Gap> RepairFsm::gap(base::Instant now) const {
   return Gap{goes_on ? node().last_entry() : committed, newest, false};
 }
 
-// One plan for each round of surveys. Where committed entries are whole nowhere, `need` asks for a store behind them.
+// Returns the next action for fetching missing entries. At most one fetch starts in each polling round. If no member
+// has a committed entry intact, it sets `need` to request a store that includes that entry.
 std::optional<RepairAction> RepairFsm::fetch_entries(base::Instant now, std::optional<StoreNeed>& need) {
   if (fetched_) return *std::exchange(fetched_, std::nullopt);
   if (fetch_) return fetch_->next();
@@ -229,21 +232,22 @@ std::optional<RepairAction> RepairFsm::fetch_entries(base::Instant now, std::opt
   auto plan = surveys_.plan(lacking->after.index, lacking->upto);
   if (!plan && !need && lacking->is_committed) need = {plan.error(), id_at(node().committed())};
   if (!plan || std::exchange(fetched_in_round_, surveys_.round) == surveys_.round) return std::nullopt;
-  // A log that does not go on from the committed entries was replaced by a later leader's. If it is committed too, it
-  // is a second history, which a majority on restored disks has begun.
+  // Do not fetch a log that does not continue this member's committed entries. A later leader has replaced such a log.
+  // If it is committed too, it is a second history, started by a majority whose disks were restored.
   const std::optional<Term> term_before = surveys_.term_at(lacking->upto, lacking->after.index);
   if (term_before ? *term_before != lacking->after.term : !lacking->is_committed) return std::nullopt;
   if (plan->empty()) {
     if (!lacking->is_committed) return std::nullopt;
     return core::Fetched{lacking->upto, {}};
   }
-  // The replica takes one answer at a time from its own log's place.
+  // When it replaces unreadable entries of its own log, the replica accepts only one response at a time.
   if (node().has_unreadable_entry()) plan->resize(1);
   unfetched_ = *lacking;
   return fetch_.emplace(std::move(*plan)).next();
 }
 
-// Entries that an election needs are fetched under any policy: they are what a leader would send.
+// Entries that an election needs are fetched even if the policy forbids repairs, because a leader would send the same
+// entries.
 RepairAction RepairFsm::next_repair(base::Instant now) {
   look(now);
   std::optional<StoreNeed> need;
@@ -346,7 +350,7 @@ RepairFsm::Reply RepairFsm::entries(const EntriesQuestion& question) const {
   if (question.first >= log.cached_from() && log.matches(question.first, question.term)) {
     return finish(read, log.slice(question.first, core::message_entries_max, read.bytes_max));
   }
-  // The disk may still hold entries that the replica has released.
+  // The log on disk may still hold entries that the replica has released.
   return log_.locate(question.first) ? Reply(read) : Reply(Refusal::gone);
 }
 

@@ -1,8 +1,10 @@
-// RepairFsm: all that a member with a replica does about damage: it surveys the others, answers their questions, compares
-// its store with theirs, and gets what it lacks. It looks at the replica and changes nothing there: its owner carries the
-// actions out. Pure; the server (server/repair) and the simulator run the same one.
+// RepairFsm decides everything that a member with a running replica does about damage. It polls the other members for
+// their status (Survey), serves their requests, compares its store with theirs, and fetches the data that it lacks. It
+// only reads the replica and does no I/O: its owner carries out the actions. The server (server/repair) and the
+// simulator run the same code.
 //
-// The owner runs three loops side by side, each with one question under way: surveys, next_repair(), next_comparison().
+// The owner runs three concurrent loops, each with one request in flight: the status polling, next_repair() and
+// next_comparison().
 #pragma once
 
 #include <memory>
@@ -22,7 +24,8 @@ namespace whitewater::repair {
 
 struct RepairOptions {
   ComparisonOptions comparison;
-  // Without a leader for so long, a member gets the entries that stand in the way of an election from any other.
+  // After this long without a leader, a member fetches from any other member the entries whose absence blocks an
+  // election.
   base::Duration leaderless_limit = base::seconds(1);
   std::size_t piece_bytes = piece_bytes_max;
 };
@@ -32,43 +35,46 @@ struct RepairStart {
   std::uint64_t first_view = 0;
   PassStart comparison;
   kv::RecordId compared_upto;
-  bool doubts_majority = false;  // see ComparisonFsm::doubts_majority()
+  bool doubts_majority = false;  // The persisted value of ComparisonFsm::doubts_majority().
 };
 
 class RepairFsm {
  public:
-  // Read these entries from the log, and give what comes to finish().
+  // Tells the owner to read these entries from the log, and to pass the result to finish().
   struct LogRead {
     EntriesQuestion question;
     std::size_t bytes_max = 0;
   };
   using Reply = std::variant<Answer, StoreRead, LogRead>;
-  // For the owner's log and counts.
+  // Reports that damage was found or repaired. The owner logs and counts these events.
   struct Event {
     enum class Kind : std::uint8_t { found, mended } kind;
     Part part;
     std::string sentence;
   };
 
-  // `member` and `log` outlive it.
+  // `member` and `log` must outlive the RepairFsm.
   RepairFsm(RepairOptions options, const replica::MemberFsm& member, const log::LogPlanner& log, RepairStart start,
             base::Instant now);
 
   void set_policy(Policy policy) { policy_ = policy; }
   void set_pace(PaceOptions pace) { comparison_.set_pace(pace); }
-  // What a new store may take.
+  // Sets the disk space that is available for a new store.
   void set_free_bytes(std::uint64_t bytes) { free_bytes_ = bytes; }
-  // Takes note of what has become of the replica. Call it often; each of the three loops does it too.
+  // Updates this object from the replica's current state. Call it often. The functions that drive the owner's three
+  // loops call it too.
   void look(base::Instant now);
-  // Before the replica's store is exchanged, by whomever.
+  // Must be called before the replica's store is replaced, whether by a repair or for any other reason.
   void on_store_gone();
 
   [[nodiscard]] SurveyQuestion question_for(NodeId member) const;
   void on_surveys(base::Instant now, std::map<NodeId, Survey> others);
-  // For Replica::on_log_ends, after each round.
+  // Returns the last log entry of every other member that has responded. Pass the result to Replica::on_log_ends()
+  // after each polling round.
   [[nodiscard]] std::map<NodeId, EntryId> log_ends() const;
   [[nodiscard]] base::Duration survey_pause() const;
-  // Its configuration may be out of date, so the next round also goes to the members that others name.
+  // Returns whether the next polling round should also include the members that only other members' configurations
+  // list, because this member's configuration may be out of date.
   [[nodiscard]] bool asks_beyond_configuration() const;
 
   [[nodiscard]] RepairAction next_repair(base::Instant now);
@@ -76,31 +82,35 @@ class RepairFsm {
   void on_repair_answer(MaybeAnswer answer);
   void on_backend(std::unique_ptr<kv::Backend> backend) { store_.on_backend(std::move(backend)); }
 
-  // In place of on_backend().
+  // Call this instead of on_backend() if the volume has no room for a new store.
   void on_no_room(base::Instant now) { store_.on_no_room(now, surveys_); }
 
-  // After Differs the owner makes that durable, and tells the replica of the damage.
+  // Returns the next action of the store comparison. After a Differs action, the owner must persist that verdict and
+  // report the damage to the replica.
   [[nodiscard]] ComparisonFsm::Action next_comparison(base::Instant now);
   void on_comparison_answer(base::Instant now, MaybeAnswer answer) { comparison_.on_answer(now, std::move(answer)); }
   void begin_check(base::Instant now);
-  // For a store that leaves this member: compares it whole, unless that has just been done.
+  // Starts a comparison of the whole store, unless one has just finished. Call it before a copy of the store leaves
+  // this member.
   void want_proof(base::Instant now);
-  // False: it is damaged, or has had an undecided difference since. Nothing: the comparison is under way.
+  // Returns the result of want_proof(). It is false if the store is damaged or has had an unresolved difference since
+  // that call, and nullopt while the comparison is still in progress.
   [[nodiscard]] std::optional<bool> is_proven(base::Instant now);
 
-  // A survey's report is left to the owner.
+  // Serves a repair request from the member `asker`. If the reply is a Survey, the owner must complete its `report`.
   [[nodiscard]] Reply on_question(base::Instant now, NodeId asker, const Question& question);
   [[nodiscard]] Answer finish(base::Instant now, StoreRead read, const Question& question);
   [[nodiscard]] static Answer finish(const LogRead& read, std::vector<core::Entry> entries);
 
-  // Fills in the condition, its sentences, the copy and the comparison.
+  // Fills in the parts of `report` that this class knows: the condition, the damage and remedy texts, and the progress
+  // of the store copy and of the comparison.
   void describe(base::Instant now, Report& report) const;
   [[nodiscard]] std::vector<Event> take_events() { return std::exchange(events_, {}); }
   [[nodiscard]] const Surveys& surveys() const { return surveys_; }
   [[nodiscard]] const ComparisonFsm& comparison() const { return comparison_; }
 
  private:
-  // Entries that the replica cannot get from a leader.
+  // A range of entries that the replica needs and cannot get from a leader.
   struct Gap {
     EntryId after;
     EntryId upto;
@@ -128,20 +138,24 @@ class RepairFsm {
   std::uint64_t free_bytes_ = UINT64_MAX;
   Surveys surveys_;
   bool have_surveys_spans_ = false;
-  bool asks_for_spans_ = false;  // in the round that comes next
+  bool asks_for_spans_ = false;  // Whether the next polling round asks the members for their ranges of intact entries.
   std::optional<base::Instant> leaderless_since_;
 
-  std::optional<DamagedStore> damaged_;  // until the replica is whole again
-  bool has_index_ = true;                // the replica's store has opened: it is no stand-in
+  // The damage of the store. It stays set until the repaired replica has caught up.
+  std::optional<DamagedStore> damaged_;
+  // Whether the replica's store was really opened, as opposed to being a placeholder for a store that failed to open.
+  bool has_index_ = true;
   StoreRepairFsm store_;
   std::optional<EntryFetch> fetch_;
-  Gap unfetched_;  // what is left of the gap that is being fetched
+  Gap unfetched_;  // The part of the gap that the current fetch has not delivered yet.
   std::optional<core::Fetched> fetched_;
   std::uint64_t fetched_in_round_ = 0;
   ComparisonFsm comparison_;
   bool has_met_restored_majority_ = false;
-  bool wants_proof_ = false;  // and has not had it since
-  bool is_doubted_ = false;   // a compaction may end a difference, but not in a view that was opened before
+  bool wants_proof_ = false;  // Whether want_proof() was called and the comparison has not delivered its result yet.
+  // Whether there has been an unresolved difference since want_proof(). It stays set because a compaction can remove a
+  // difference from the store, but not from a view that was opened earlier.
+  bool is_doubted_ = false;
   Donor donor_;
   std::vector<Event> events_;
 };

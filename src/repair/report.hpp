@@ -1,5 +1,5 @@
-// Report: what a member says of damage in its data, of the repair, and of the checks that look for damage. Plain values.
-// Members tell it each other; probes, metrics, `doctor`, `check` and the cluster page show it.
+// Report describes the damage in a member's data, its repair, and the checks that look for damage. It consists of plain
+// values. Members send it to each other, and the probes, the metrics, `doctor`, `check` and the cluster page show it.
 #pragma once
 
 #include <array>
@@ -12,55 +12,63 @@
 
 namespace whitewater::repair {
 
-// The numbers travel between members.
+// The state of a member's data, where `whole` means intact. The numeric values are part of the peer protocol.
 enum class Condition : std::uint8_t {
   whole = 0,
-  mending = 1,    // damaged, and the repair is under way or waits for its turn
-  stuck = 2,      // damaged, and no member that answers has what is missing
-  disputed = 3,   // members differ, and no majority agrees: no member is repaired
-  worn = 4,       // damaged once more than repairs_per_day_max allows: the disk is to be replaced
-  left_alone = 5  // damaged, and auto_repair is off or there is no other member
+  mending = 1,    // The data is damaged, and the repair is in progress or waits for its turn.
+  stuck = 2,      // The data is damaged, and no reachable member has the missing part.
+  disputed = 3,   // The members' stores differ and no majority agrees, so no member is repaired.
+  worn = 4,       // The data was damaged more often than repairs_per_day_max allows, so the disk should be replaced.
+  left_alone = 5  // The data is damaged, and auto_repair is off or there is no other member.
 };
 
-// Where damage was found. `difference`: the checksums are right, and the records are not those of the majority.
+// The part of a member's data in which damage was found. `difference` means that the checksums are correct, but the
+// records differ from the majority's.
 enum class Part : std::uint8_t { store = 0, log = 1, small_file = 2, difference = 3 };
 inline constexpr std::size_t part_count = 4;
 
 inline constexpr std::size_t report_text_bytes_max = 1024;
 
-// Of the scrub, or of the comparison with other members.
+// The progress of the scrub, or of the comparison with other members.
 struct PassReport {
-  std::uint64_t number = 0;  // of the pass that runs or ran last, counted from 1 in this process; 0: none has begun
+  // The number of the current or last pass, counted from 1 in this process. It is 0 if none has started.
+  std::uint64_t number = 0;
   bool is_running = false;
   std::uint64_t done_bytes = 0;
-  std::uint64_t total_bytes = 0;  // an estimate
-  // Since the last whole pass ended, also in an earlier process. Before the first one: since the first began.
+  std::uint64_t total_bytes = 0;  // An estimate of the bytes that the whole pass reads.
+  // The time since the last complete pass ended, even if that was in an earlier process. If none has ended yet, it is
+  // the time since the first pass began.
   std::uint64_t age_seconds = 0;
   bool has_ever_ended = false;
-  std::uint64_t read_bytes_total = 0;  // by all passes of this process
+  std::uint64_t read_bytes_total = 0;  // The bytes that all passes of this process have read.
   bool operator==(const PassReport&) const = default;
 };
 
 struct Report {
   Condition condition = Condition::whole;
-  std::string damage;  // what and where, a sentence without a full stop; while whole: the last one that was mended
+  // What is damaged and where, as a sentence without a full stop. While the condition is `whole`, it describes the last
+  // damage that was repaired.
+  std::string damage;
   std::string remedy;  // What the repair is doing now, or what it is waiting for. Only people read this text.
   RemedyKind remedy_kind = RemedyKind::other;
-  std::uint64_t copied_bytes = 0;  // of a store that is being copied
-  std::uint64_t store_bytes = 0;   // what that copy will take; 0: none is under way
+  std::uint64_t copied_bytes = 0;  // The bytes copied so far, while a store is being copied.
+  // The expected size of the store that is being copied, or 0 if no copy is in progress.
+  std::uint64_t store_bytes = 0;
   std::uint32_t repairs_in_a_day = 0;
-  std::array<std::uint64_t, part_count> found_total{};  // by Part, in this process
-  std::uint64_t repairs_total = 0;                      // in this process
+  std::array<std::uint64_t, part_count> found_total{};  // How often this process has found damage, indexed by Part.
+  std::uint64_t repairs_total = 0;                      // The number of repairs that this process has made.
   PassReport scrub;
   PassReport comparison;
-  bool is_last_comparison_partial = false;  // no other member could answer for some of the records
+  // True if the last comparison had records that no other member could confirm.
+  bool is_last_comparison_partial = false;
   bool operator==(const Report&) const = default;
 };
 
 struct MemberReport {
   base::NodeId id;
-  std::string name;              // as the configuration has it
-  std::optional<Report> report;  // nothing: it does not answer, or `is_earlier_version`
+  std::string name;  // The member's name in the cluster configuration.
+  // The member's report, or nullopt if the member does not answer or runs an earlier version.
+  std::optional<Report> report;
   bool is_earlier_version = false;
 };
 

@@ -23,7 +23,7 @@ Salvage::Salvage(NodeId self, log::LogImage& image, const Leftovers& leftovers, 
   }
 }
 
-// Reads the whole entries behind the store once, for the newest configuration.
+// Finds the newest cluster configuration by reading the intact entries after the store's last entry once.
 void Salvage::read_configuration() {
   for (const log::EntrySpan& span : log_.spans) {
     for (Index next = std::max(span.first, survey_.stored.index.next()); next <= span.last;) {
@@ -48,7 +48,8 @@ void Salvage::judge_vote(const Leftovers& leftovers) {
   for (const auto& [member, entry] : leftovers.acknowledged) {
     if (member != self_ && !survey_.configuration.contains(member)) continue;
     if (entry.index > survey_.committed.index) survey_.committed = entry;
-    // A member that has noted a missing entry has come to terms with that loss before (docs/decisions/0011).
+    // A member that has recorded a missing entry has already accounted for that loss, so it keeps its vote
+    // (docs/decisions/0011).
     const bool went_further = member == self_ && is_older(survey_.last, entry);
     if (went_further && !leftovers.missing && !is_installed) survey_.knows_vote = false;
   }
@@ -119,7 +120,8 @@ Index Salvage::rest_upto() const {
   return rest.entries.empty() ? rest.base.index : rest.entries.back().entries.last;
 }
 
-// The new cluster has other ids, so the vote that may be lost binds nobody there.
+// The new log has no vote. The new cluster has different member ids, so a vote that may have been lost binds nobody
+// there.
 NewLog Salvage::rest() {
   Rest rest = plan_rest();
   NewLog log{{}, rest.base, {}};

@@ -1,5 +1,6 @@
-// Salvage: what is left to a member whose log does not open. It says what the member holds, gives others what can be
-// read, and makes a new log where that needs no other member. It changes nothing. Pure; it waits for the image.
+// Salvage manages the data that remains on a member whose log cannot be opened. It reports what the member holds,
+// serves the readable data to other members, and builds a new log if that needs no other member. It changes nothing on
+// disk. It does no I/O of its own, but it blocks on reads from the log::LogImage.
 #pragma once
 
 #include <optional>
@@ -10,36 +11,40 @@
 
 namespace whitewater::repair {
 
-// What a start has found beside a damaged log.
+// The other data that a starting member has found when its log is damaged.
 struct Leftovers {
   bool has_identity = true;
-  Holdings holdings;  // its store outlives the Salvage
+  Holdings holdings;  // The store that this points to must outlive the Salvage.
   Index stored;
   std::uint64_t store_bytes = 0;
-  core::Configuration configuration;             // the store's
-  std::optional<core::TermRun> installed;        // where the snapshot ended that the store was made of
-  std::vector<core::Acknowledged> acknowledged;  // the member's notes
+  core::Configuration configuration;  // The cluster configuration that the store contains.
+  // The last entry of the snapshot from which the store was installed, if there was one.
+  std::optional<core::TermRun> installed;
+  // The member's stored record of the entries that each member has acknowledged.
+  std::vector<core::Acknowledged> acknowledged;
   std::optional<core::MissingEntry> missing;
 };
 
 class Salvage {
  public:
-  // `image` outlives it. See Donor for `first_view`.
+  // `image` must outlive the Salvage. See Donor's constructor for `first_view`.
   Salvage(NodeId self, log::LogImage& image, const Leftovers& leftovers, std::uint64_t first_view);
 
-  // The member does not know its vote if the store or the notes show that the log went further.
+  // Returns this member's status report. Its `knows_vote` is false if the store or the record of acknowledgements shows
+  // that the log once went further.
   [[nodiscard]] const Survey& survey() const { return survey_; }
   [[nodiscard]] const log::SalvagedLog& log() const { return log_; }
   [[nodiscard]] core::HardState hard_state() const { return log_.hard_state.value_or(core::HardState{}); }
-  // An entry that was whole cannot be read any more, so the survey is out of date.
+  // Returns whether data that was intact has become unreadable since, which makes survey() out of date.
   [[nodiscard]] bool has_decayed() const { return has_decayed_; }
 
-  // A survey's report is left to the owner.
+  // Serves a repair request from the member `asker`. If the response is a Survey, the owner must fill in its `report`.
   [[nodiscard]] Answer answer(base::Instant now, NodeId asker, const Question& question);
   [[nodiscard]] LogRepairFsm begin_repair(bool lacks_room) const;
-  // The whole log, if the own store and the own entries make up for the damage.
+  // Returns an intact log if this member's own store and entries are enough to build one, and otherwise nullopt.
   [[nodiscard]] std::optional<NewLog> mend_alone();
-  // For a new cluster: the longest log that the whole entries make behind the store, whether it was committed or not.
+  // Returns the longest log that the intact entries form after the store's last entry, whether or not they were
+  // committed. It is used to force a new cluster from this member's data.
   [[nodiscard]] NewLog rest();
   [[nodiscard]] Index rest_upto() const;
 

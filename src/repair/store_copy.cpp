@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t silences_max = 5;
 
-// The newest name that a store in this state can have given to a record.
+// Returns the highest record id that a store with this metadata can have assigned.
 kv::RecordId last_name_of(const kv::StoreMeta& meta) {
   return {meta.current, kv::record_sub_lease + meta.lease_changes - 1};
 }
@@ -54,20 +54,21 @@ StoreCopy::Action StoreCopy::open_view(Source& source) {
 
 void StoreCopy::on_backend(std::unique_ptr<kv::Backend> backend) {
   WW_ASSERT(!writer_);
-  // Other stores may bring records that the base has erased. The compaction then has to run once more.
+  // Other stores may supply records that the base has already erased, so the compaction has to run again in the copy.
   if (sources_.size() > 1) meta_.compaction_finished = -1;
   writer_ = std::make_unique<kv::SnapshotWriter>(std::move(backend), kv::SnapshotHeader{meta_});
 }
 
-// No put that a compaction up to this revision makes obsolete comes from that source.
+// Returns the highest revision for which `source` supplies no put that a compaction to that revision makes obsolete.
 kv::Revision StoreCopy::clean_upto(const Source& source) const {
   const View& view = *source.view;
   if (!view.has_index) return view.meta.compaction_finished;
   return std::max(view.meta.compaction_finished, std::min(meta_.compacted, view.meta.current));
 }
 
-// A store that has compacted may lack two things. One is a record that the base's state still needs. The other is a
-// tombstone whose put has come from a store that was not as far: that key would be alive again.
+// Returns whether the next records may come from `source`. A store that has compacted may lack two things. It may lack
+// a record that the base's state still needs. It may also lack the tombstone for a put that came from a less compacted
+// store, which would bring that key back to life.
 bool StoreCopy::may_continue_with(const Source& source) const {
   if (source.is_lost || source.hole_upto > position_) return false;
   if (!source.view) return true;
@@ -164,7 +165,8 @@ void StoreCopy::on_piece(Source& source, kv::RecordPiece piece) {
   waiting_ = std::move(piece.records);
 }
 
-// For a source that is behind the base. False: it is not known whether the base still had one of the leases or users.
+// Removes from `records` the leases and users that the base has erased since, for a `source` that is older than the
+// base. Returns false if it is unknown whether the base still had one of them.
 bool StoreCopy::drop_erased_tables(Source& source, std::string& records) {
   std::string kept;
   bool is_known = true;
@@ -203,7 +205,8 @@ StoreCopy::Action StoreCopy::finish(const Surveys& surveys) {
   }
   is_made_ = !term_.is_zero() || meta_.applied.is_zero();
   if (is_made_) return Done{};
-  // The base's member has lost its log. The round that was under way when its view opened may be too old to tell.
+  // The term of the store's last entry is unknown, because the base's member has lost its log. Wait for a new polling
+  // round, since the one in progress when the view was opened may be too old to show the term.
   if (surveys.round < opened_in_round_ + 2) return AwaitSurveys{};
   term_ = surveys.committed_term(meta_.applied).value_or(Term(0));
   is_made_ = !term_.is_zero();

@@ -1,6 +1,7 @@
-// StoreCopy: one attempt to make a whole store of what the members offer. It takes the state of one store, the base, and
-// reads its records in the order of history. What the base cannot read comes from the other stores, where that provably
-// gives the same state (docs/decisions/0022). Pure; its owner asks the members and supplies an empty backend.
+// StoreCopy is one attempt to build an intact store from the stores that the members offer. It reproduces the state of
+// one store, the base, by reading its records in the order of history. Records that the base cannot read come from the
+// other stores, if that provably gives the same state (docs/decisions/0022). The class does no I/O: its owner sends the
+// requests and supplies an empty backend.
 #pragma once
 
 #include <memory>
@@ -17,25 +18,28 @@ namespace whitewater::repair {
 
 class StoreCopy {
  public:
-  struct OpenBackend {};  // answer with on_backend()
-  struct Pause {};        // the backend is busy: call next() again in a moment
+  struct OpenBackend {};  // The owner must open an empty backend and pass it to on_backend().
+  struct Pause {};        // The backend is busy, so the owner should call next() again shortly.
   struct AwaitSurveys {};
   struct Done {};
   struct Failed {
     std::string why;
-    bool is_lasting = false;  // the same stores would fail again
+    bool is_lasting = false;  // Whether a retry with the same stores would fail again.
   };
   using Action = std::variant<Ask, OpenBackend, Pause, AwaitSurveys, Done, Failed>;
 
-  // `donors` fill the holes of `base`. Without a base the copy is the empty store from before the first entry.
+  // Copies the store of the member `base`, and fills its unreadable ranges from the members in `donors`. Without a
+  // base, the result is the empty store from before the first log entry.
   StoreCopy(std::optional<NodeId> base, const std::vector<NodeId>& donors);
 
   [[nodiscard]] Action next(const Surveys& surveys);
   void on_answer(MaybeAnswer answer);
   void on_backend(std::unique_ptr<kv::Backend> backend);
-  // After Done: the entry behind end(). Done comes again once it is durable.
+  // Applies the entry that follows end() to the copy. Call it only after next() has returned Done. next() returns Done
+  // again once the entry is durable.
   void apply(const core::Entry& entry);
-  // After Done: durable, and of the state at end().
+  // Returns the finished store, which is durable and has the state at end(). Call it only after next() has returned
+  // Done.
   [[nodiscard]] std::unique_ptr<kv::Store> take_store() { return std::move(store_); }
   [[nodiscard]] EntryId end() const { return {store_->applied_index(), term_}; }
   [[nodiscard]] std::uint64_t copied_bytes() const { return copied_bytes_; }
@@ -47,7 +51,8 @@ class StoreCopy {
     bool is_lost = false;
     kv::RecordId hole_upto{};
     bool has_given = false;
-    // Of the entries between its state and the base's.
+    // Whether the copy has tried to fetch the log entries between this store's state and the base's. `changes`
+    // summarizes these entries.
     bool are_changes_sought = false;
     std::optional<TableChanges> changes{};
   };
@@ -65,19 +70,20 @@ class StoreCopy {
   [[nodiscard]] bool drop_erased_tables(Source& source, std::string& records);
   [[nodiscard]] bool is_proven(const kv::Store& store) const;
 
-  std::vector<Source> sources_;  // the base is the first
+  std::vector<Source> sources_;  // The stores to read from. The first is the base, whose state is reproduced.
   Source* asked_ = nullptr;
-  std::optional<EntryFetch> changes_fetch_;  // for asked_
-  std::size_t silences_ = 0;                 // questions in a row without an answer
+  // The fetch of the log entries between the state of `asked_` and that of the base.
+  std::optional<EntryFetch> changes_fetch_;
+  std::size_t silences_ = 0;  // The number of consecutive requests that got no response or a temporary refusal.
   std::uint64_t opened_in_round_ = 0;
   kv::StoreMeta meta_;
   Term term_;
   std::unique_ptr<kv::SnapshotWriter> writer_;
-  kv::RecordId position_;  // every record up to here is in the writer, or in `waiting_`
+  kv::RecordId position_;  // Every record up to this one has been passed to `writer_` or is in `waiting_`.
   std::string waiting_;
   std::uint64_t copied_bytes_ = 0;
   bool is_finishing_ = false;
-  bool is_made_ = false;  // and proven
+  bool is_made_ = false;  // Whether the new store is complete and has been verified.
   std::unique_ptr<kv::Store> store_;
 };
 

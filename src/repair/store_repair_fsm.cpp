@@ -24,10 +24,11 @@ bool gives_records(const Survey& survey) {
   return is_readable && !survey.has_difference;
 }
 
-// Only a store that is in use is compared with others.
+// Returns whether the member can verify its store against the others. Only an intact store that is in use is compared.
 bool can_prove(const Survey& survey) { return survey.store == StoreState::whole && !survey.applied.is_zero(); }
 
-// Members that differ are mended one at a time: one that has begun goes first, then the lowest id.
+// Returns a member that must be repaired before this one, if any. Members whose stores differ from the majority are
+// repaired one at a time. A member that has already started goes first, and then the one with the lowest id.
 std::optional<NodeId> earlier_in_turn(const Surveys& surveys) {
   if (surveys.own().store != StoreState::differs) return std::nullopt;
   for (const auto& [member, survey] : surveys.of) {
@@ -38,10 +39,11 @@ std::optional<NodeId> earlier_in_turn(const Surveys& surveys) {
   return std::nullopt;
 }
 
-// The best first. Of the whole stores, one that is in use is the newest, and a follower has more time than the leader.
+// Returns the members whose stores could be copied, in order of preference. Among the intact stores, those in use come
+// first because they are the newest. Followers come before the leader because they are less busy.
 std::vector<NodeId> bases_of(const Surveys& surveys, const StoreNeed& need) {
   std::vector<NodeId> bases;
-  // An older store is brought forward with the entries of any member.
+  // A store that is too old is still usable if the members' logs have the entries to bring it up to date.
   const auto is_of_use = [&](Index end) { return end >= need.from || surveys.plan(end, need.committed).has_value(); };
   for (const auto& [member, survey] : surveys.of) {
     if (gives_records(survey) && is_of_use(survey.stored.index)) bases.push_back(member);
@@ -57,7 +59,8 @@ std::vector<NodeId> bases_of(const Surveys& surveys, const StoreNeed& need) {
   return bases;
 }
 
-// Those that fill the holes of `base`. The fewer entries lie between two stores, the less can stand against that.
+// Returns the members whose stores can fill the unreadable ranges of `base`'s store. The closest come first, because
+// the fewer entries lie between two stores, the more likely their records can be combined.
 std::vector<NodeId> donors_for(const Surveys& surveys, NodeId base) {
   const Survey* holed = surveys.find(base);
   std::vector<NodeId> donors;
@@ -139,7 +142,8 @@ RepairAction StoreRepairFsm::go_on(base::Instant now, const Surveys& surveys, co
     }
   }
   if (!attempt.has_room) {
-    // The damaged store goes early only beside a ready majority, one of whose stores has just been read and compared.
+    // If space is short, the damaged store is deleted before the copy. That requires a ready majority without this
+    // member, and that the store to be copied has just been read and compared completely.
     const bool is_short = need.has_old_store && need.free_bytes < attempt.store_bytes && attempt.needs_proof;
     if (is_short && attempt.proof == Proof::none) return action::Wait{};
     attempt.has_room = true;
@@ -159,7 +163,8 @@ RepairAction StoreRepairFsm::go_on(base::Instant now, const Surveys& surveys, co
   return finish(now, surveys, need);
 }
 
-// The old store is deleted afterwards. If it was further than the new one, the entries in between must be whole.
+// Checks the log and then installs the finished copy, after which the old store is deleted. The old store may be ahead
+// of the new one, so the committed entries after the new store's end must be intact on some member.
 RepairAction StoreRepairFsm::finish(base::Instant now, const Surveys& surveys, const StoreNeed& need) {
   Attempt& attempt = *attempt_;
   const EntryId end = attempt.copy->end();
@@ -195,7 +200,7 @@ void StoreRepairFsm::on_answer(MaybeAnswer answer) {
   }
 }
 
-// The copy has no backend yet, so nothing is left to drop.
+// The DropCopy action is ignored, because the copy has no backend yet and so leaves nothing to delete.
 void StoreRepairFsm::on_no_room(base::Instant now, const Surveys& surveys) {
   (void)fail(now, surveys, {"the volume has no room for a new store: free space on it, or enlarge it"});
 }

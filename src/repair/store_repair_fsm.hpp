@@ -1,6 +1,7 @@
-// StoreRepairFsm: gets a whole store for a member that has none it can use. It chooses where the store comes from, tries the
-// next source when one fails, and says when the new store may take the old one's place. A whole store is preferred, then
-// the log from its beginning, then the records of several damaged stores. Pure; owned by RepairFsm.
+// StoreRepairFsm obtains an intact store for a member that has no usable one. It chooses where to copy the store from,
+// tries the next option when one fails, and decides when the new store may replace the old one. It prefers an intact
+// store, then a replay of the log from its beginning, and then a combination of the records of several damaged stores.
+// RepairFsm owns this class, which does no I/O.
 #pragma once
 
 #include <map>
@@ -16,24 +17,25 @@
 namespace whitewater::repair {
 
 struct StoreNeed {
-  Index from;                  // the store must include this entry
-  EntryId committed;           // the own log is known to be committed up to here
-  bool has_old_store = false;  // which takes space
+  Index from;                  // The new store must include this entry.
+  EntryId committed;           // The entry up to which this member's log is known to be committed.
+  bool has_old_store = false;  // Whether the damaged store still takes up disk space.
   std::uint64_t free_bytes = UINT64_MAX;
 };
 
 namespace action {
 
-struct Wait {};  // for the next round of surveys
+struct Wait {};  // Tells the owner to wait for the next round of status polling.
 using Pause = StoreCopy::Pause;
 using OpenBackend = StoreCopy::OpenBackend;
-// Close it, and delete the folder of the last OpenBackend.
+// Tells the owner to destroy `copy`, and to delete the folder that it created for the last OpenBackend.
 struct DropCopy {
   std::unique_ptr<StoreCopy> copy;
 };
-// Delete the damaged store now, because the volume has no room for two.
+// Tells the owner to delete the damaged store now, because the volume has no room for two stores.
 struct DiscardStore {};
-// In the folder of the last OpenBackend. If the replica cannot use it any more, it is dropped.
+// Tells the owner to install the new store, which is in the folder of the last OpenBackend. If the replica can no
+// longer use the store, the owner drops it.
 struct Install {
   core::SnapshotPoint point;
   std::unique_ptr<kv::Store> store;
@@ -46,7 +48,7 @@ using RepairAction = std::variant<Ask, action::Wait, action::Pause, action::Open
 
 class StoreRepairFsm {
  public:
-  // Without a need, a copy that is under way is dropped.
+  // Returns the next action. If `need` is nullopt, a copy that is in progress is dropped.
   [[nodiscard]] RepairAction next(base::Instant now, const Surveys& surveys, const std::optional<StoreNeed>& need);
   void on_answer(MaybeAnswer answer);
   void on_backend(std::unique_ptr<kv::Backend> backend) { attempt_->copy->on_backend(std::move(backend)); }
@@ -56,28 +58,35 @@ class StoreRepairFsm {
   [[nodiscard]] bool wants_proof_of(NodeId member) const;
   [[nodiscard]] const Standing& standing() const { return standing_; }
   [[nodiscard]] std::uint64_t copied_bytes() const { return attempt_ ? attempt_->copy->copied_bytes() : 0; }
-  // Zero while no copy is under way.
+  // Returns the expected size of the store that is being copied, or zero if no copy is in progress.
   [[nodiscard]] std::uint64_t store_bytes() const { return attempt_ ? attempt_->store_bytes : 0; }
 
  private:
-  // What each member offers; a failure lasts until that changes.
+  // A summary of the store and the log that each member offers. A copy that has failed permanently is retried early if
+  // this changes.
   using Offers = std::vector<std::tuple<NodeId, StoreState, Index, std::size_t>>;
   struct Failure {
     std::string why;
-    Offers offers;  // empty: any
+    // What the members offered when the copy failed. If it is empty, the failure holds until `until`, whatever they
+    // offer.
+    Offers offers;
     base::Instant until;
   };
   struct Attempt {
-    NodeId base;  // zero: the empty store
+    NodeId base;  // The member whose store is copied, or zero if the copy starts from the empty store.
     std::unique_ptr<StoreCopy> copy;
     std::uint64_t store_bytes = 0;
     bool needs_proof = false;
-    std::uint64_t round = 0;  // of the surveys that it began with; a proof in these may be of an earlier run
+    // The polling round in which the attempt began. A comparison result from that round is ignored, because it may come
+    // from an earlier process.
+    std::uint64_t round = 0;
     Proof proof = Proof::none;
     bool has_room = false;
     std::optional<base::Instant> busy_since{};
     std::optional<EntryFetch> log_check{};
-    Index apply_upto{};  // the entries of that check that the own log does not hold
+    // The entries that `log_check` fetches are applied to the copy up to this index, because this member's log does not
+    // hold them.
+    Index apply_upto{};
     bool has_log_failed = false;
   };
 
@@ -89,7 +98,7 @@ class StoreRepairFsm {
   [[nodiscard]] RepairAction drop();
 
   std::optional<Attempt> attempt_;
-  std::map<NodeId, Failure> failures_;  // by the base
+  std::map<NodeId, Failure> failures_;  // The failed attempts, by the member whose store was being copied.
   Standing standing_ = asking_the_others();
 };
 

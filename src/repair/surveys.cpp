@@ -10,8 +10,8 @@
 namespace whitewater::repair {
 namespace {
 
-// The lowest index that is known to be of `end.term`, in the log that ends with `end`. All entries of a term come from
-// one leader, so they lie in a row in every log.
+// Returns the lowest index that is known to have the term `end.term` in the log that ends with `end`. All entries of a
+// term come from one leader, so they are contiguous in every log.
 Index first_known_of_term(const Surveys& surveys, EntryId end) {
   Index first = end.index;
   const auto note = [&](Index index, Term term) {
@@ -37,7 +37,8 @@ std::optional<Term> term_before(const Surveys& surveys, EntryId first_of_term) {
   return std::nullopt;
 }
 
-// Entries that end with `last` and are whole on one member. Another member is asked only for those that this one lacks.
+// Returns a run of entries that ends with `last` and is intact on a single member. Another member is used only for the
+// entries that this member lacks.
 std::optional<Fetch> find_run(const Surveys& surveys, EntryId last) {
   std::optional<Fetch> best;
   Index own_upto;
@@ -129,7 +130,7 @@ EntryId Surveys::whole_end(NodeId member, Index after) const {
   return newest;
 }
 
-// The members may be in different configurations, and any of these may be the one that has committed an entry.
+// The majority must hold in every configuration that a member reports, because any of them may have committed an entry.
 std::optional<EntryId> Surveys::end_of_majority(NodeId without) const {
   const auto configurations = configurations_of(*this);
   std::optional<EntryId> oldest;

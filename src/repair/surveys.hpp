@@ -1,8 +1,8 @@
-// Surveys: what the members have said in one round of questions, and what follows from that alone: which entries are whole
-// where, how they chain up to a log, and which majorities there are. Pure.
+// Surveys holds the status reports that the members returned in one polling round. From these alone it derives which
+// member has which entries intact, how the entries chain into a log, and which majorities exist. It does no I/O.
 //
-// Index and term name an entry for ever, and with it every entry before it (thesis §3.5, log matching). So an entry from
-// any member, even out of a damaged log, can take the place of a lost one.
+// An index and a term identify an entry forever, together with every entry before it (thesis §3.5, log matching). An
+// entry from any member can therefore replace a lost one, even if it comes from a damaged log.
 #pragma once
 
 #include <map>
@@ -16,7 +16,7 @@ namespace whitewater::repair {
 
 using core::is_older;
 
-// Whether the survey says that this entry is whole.
+// Returns whether the member that sent `survey` has an intact copy of `entry`.
 [[nodiscard]] bool offers(const Survey& survey, EntryId entry);
 
 struct Fetch {
@@ -27,47 +27,54 @@ struct Fetch {
 
 struct Surveys {
   NodeId self;
-  std::map<NodeId, Survey> of;  // the members that have answered, and this one
-  std::uint64_t round = 0;      // grows by one
+  std::map<NodeId, Survey> of;  // The status reports of this member and of every member that has responded.
+  std::uint64_t round = 0;      // The number of the polling round. It increases by one with each round.
 
   [[nodiscard]] const Survey& own() const { return of.at(self); }
   [[nodiscard]] const Survey* find(NodeId member) const;
 
-  // The term at `index` of the log that ends with `end`; nothing if no survey shows it.
+  // Returns the term of the entry at `index` in the log that ends with `end`, or nullopt if no member's report shows
+  // it.
   [[nodiscard]] std::optional<Term> term_at(EntryId end, Index index) const;
-  // The term of an entry that was committed before this round began.
+  // Returns the term of the entry at `index`, which must have been committed before this polling round began. Returns
+  // nullopt if the reports do not show it.
   [[nodiscard]] std::optional<Term> committed_term(Index index) const;
-  // Where to get the entries behind `after` of the log that ends with `end`: ascending, and from this member where it has
-  // them. The error is the last entry that no member has whole.
+  // Returns from which members to fetch the entries that follow `after` in the log that ends with `end`. The fetches
+  // are in ascending order, and use this member's own entries where it has them. On failure, the error is the index of
+  // the last entry that no member has intact.
   [[nodiscard]] boost::system::result<std::vector<Fetch>, Index> plan(Index after, EntryId end) const;
-  // The newest entry that some member knows to be committed.
+  // Returns the newest entry that any member knows to be committed.
   [[nodiscard]] EntryId newest_committed() const;
-  // The end of the newest log that this member offers a part of, and that is whole from `after` on. Needs the spans.
+  // Returns the end of the newest log of which `member` holds a part, and whose entries after `after` are all intact on
+  // some member. The reports must include Survey::spans.
   [[nodiscard]] EntryId whole_end(NodeId member, Index after) const;
 
-  // A log that is not older than this holds every committed entry: a majority, `without` this member, has no newer one.
+  // Returns a log end such that a majority, not counting the member `without`, has no newer log. Any log that is at
+  // least as up to date therefore holds every committed entry.
   [[nodiscard]] std::optional<EntryId> end_of_majority(NodeId without = {}) const;
   [[nodiscard]] bool have_all_voters_answered() const;
-  // The leader, if it has a majority of ready members without this one.
+  // Returns the leader if it has a majority of ready members without this member, and otherwise nullopt.
   [[nodiscard]] std::optional<NodeId> leader_of_others() const;
-  // "ww-1:8090", or the id.
+  // Returns the member's name, such as "ww-1:8090", or its id if the name is unknown.
   [[nodiscard]] std::string name_of(NodeId member) const;
-  // For the operator: "; ww-1:8090 does not answer", or nothing.
+  // Returns a suffix for the operator's messages, such as "; no answer from ww-1:8090". It is empty if all members have
+  // responded.
   [[nodiscard]] std::string describe_silent() const;
 };
 
-// Asks for the entries of a plan, one answer after the other.
+// EntryFetch requests the entries of a plan from Surveys::plan(), with one request in flight at a time.
 class EntryFetch {
  public:
   explicit EntryFetch(std::vector<Fetch> plan) : plan_(plan.rbegin(), plan.rend()) {}
 
   [[nodiscard]] bool is_done() const { return plan_.empty(); }
   [[nodiscard]] Ask next() const { return {plan_.back().member, plan_.back().entries}; }
-  // The next entries. None if the answer does not hold them; the plan is then out of date.
+  // Returns the entries in the response. Returns none if the response does not hold the expected entries, which means
+  // that the plan is out of date.
   [[nodiscard]] std::vector<core::Entry> on_answer(MaybeAnswer answer);
 
  private:
-  std::vector<Fetch> plan_;  // the next one is the last
+  std::vector<Fetch> plan_;  // The remaining fetches in reverse order, so the last element is the next.
 };
 
 }  // namespace whitewater::repair

@@ -15,7 +15,8 @@ void TableChanges::add(const core::Entry& entry) {
   const kv::Actor actor = kv::take_actor(bytes);
   const auto command = kv::decode_command(bytes);
   if (!command) return;
-  // A grant erases nothing. Nor does it show that the lease is new: it fails if the id is taken.
+  // Lease grants are ignored. A grant erases no record, and it does not prove that the lease is new, because it fails
+  // if the id is taken.
   if (const auto* revoke = std::get_if<kv::RevokeLease>(&*command)) {
     add_revoke(*revoke, actor);
   } else if (const auto* renew = std::get_if<kv::RenewLeases>(&*command)) {
@@ -39,8 +40,8 @@ void TableChanges::add_revoke(const kv::RevokeLease& revoke, const kv::Actor& ac
   }
 }
 
-// The record stays as it is until a command has an effect on it, so their order does not matter. The conditions are those
-// of kv::Store.
+// The order of the commands does not matter, because a record stays unchanged until the first command that affects it.
+// The conditions here mirror those in kv::Store.
 TableChanges::Fate TableChanges::fate_of(std::string_view record) {
   if (has_standby_step_) return Fate::unknown;
   if (kv::is_standby_record(record)) return Fate::kept;
@@ -65,7 +66,8 @@ TableChanges::Fate TableChanges::fate_of(std::string_view record) {
 }
 
 bool TableChanges::fits_later(const kv::Store& store) const {
-  if (store.standby().is_frozen() && !leases_.empty()) return false;  // it may have refused those commands
+  // A standby or a fenced store may have refused the lease commands, so their effect is unknown.
+  if (store.standby().is_frozen() && !leases_.empty()) return false;
   return !assumes_no_auth_ || !(store.auth().is_enabled() || has_auth_change_);
 }
 

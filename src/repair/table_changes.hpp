@@ -1,6 +1,7 @@
-// TableChanges: what the entries between the states of two stores may have done to leases, users, roles and quotas. The record of a
-// key stays until a compaction, but one of these is erased when it changes, and its end leaves no trace. So only the log
-// tells whether two stores have the same of them in a range. Pure.
+// TableChanges summarizes what the log entries between the states of two stores may have done to leases, users, roles
+// and quotas. A key's record stays until a compaction, but a record of these kinds is erased without a trace when it
+// changes or is removed. Only the log therefore shows whether two stores have the same such records in a range. The
+// class does no I/O.
 #pragma once
 
 #include <map>
@@ -16,14 +17,17 @@ class TableChanges {
  public:
   enum class Fate : std::uint8_t { kept, erased, unknown };
 
-  // In the order of the log.
+  // Records the effects of one entry. Entries must be added in log order.
   void add(const core::Entry& entry);
 
-  // What has become of a record that the earlier store has. `erased` may rest on an assumption; see fits_later().
+  // Returns whether the entries have kept or erased a record of the earlier store. The result `erased` may rest on an
+  // assumption, which fits_later() checks.
   [[nodiscard]] Fate fate_of(std::string_view record);
-  // The later store, put together by fate_of(), confirms what that has assumed.
+  // Returns whether the later store, which was assembled with the help of fate_of(), confirms the assumptions that
+  // fate_of() made.
   [[nodiscard]] bool fits_later(const kv::Store& store) const;
-  // The earlier store, filled with records of the later one, has every record that the entries have erased.
+  // Returns whether the earlier store, whose gaps were filled from the later one, still has every record that the
+  // entries may have erased.
   [[nodiscard]] bool fits_earlier(const kv::Store& store) const;
 
  private:
@@ -31,7 +35,8 @@ class TableChanges {
     bool is_renewed = false;
     bool is_marked = false;
     bool is_revoked = false;
-    bool is_revoked_by_client = false;  // which may be refused while auth is enabled
+    // Whether a client requested a revocation. The store may have refused it if auth is enabled.
+    bool is_revoked_by_client = false;
     std::vector<std::uint64_t> expiry_marks;
     std::vector<kv::Lease> checkpoints;
   };
