@@ -1,4 +1,4 @@
-// The commands about who gets in: user, role and auth with etcdctl's output, and peers.
+// The access control commands: `user`, `role` and `auth`, which print what etcdctl prints, and `peers`.
 #include <algorithm>
 
 #include "api/errors.hpp"
@@ -23,7 +23,7 @@ client::Outcome call_auth(const client::Target& target, const std::string& metho
   return call(target, {"/etcdserverpb.Auth/" + method, !only_reads}, request);
 }
 
-// Every form but the simple one is the API's own answer.
+// Prints `text` if the output format is `simple`. Any other format prints `body`, the API's JSON response.
 int report(const Line& line, const std::string& body, const std::string& text) {
   return finish(line, line.output == Output::simple ? text : body + "\n");
 }
@@ -41,7 +41,7 @@ std::string each(const auto& names, const char* before, const char* after) {
 int run_auth_enable(const Line& line) {
   const client::Target target = connect(line);
   client::Outcome outcome = call_auth(target, "AuthEnable", AuthEmptyRequest());
-  // As etcdctl does, it gives root its role.
+  // If root lacks the role root, create and grant that role and then retry, as etcdctl does.
   if (outcome.error == api::Error::root_role_missing) {
     AuthRoleAddRequest role;
     role.set_name("root");
@@ -198,7 +198,7 @@ int run_role_list(const Line& line) {
   return report(line, body, each(response_in<AuthRoleListResponse>(body).roles(), "", "\n"));
 }
 
-// `at`: where the key is among the words.
+// Sets the key and the range end of `range` from the command line. `at` is the position of KEY in `line.words`.
 void read_permitted_range(const Line& line, std::size_t at, auto& range) {
   const bool has_end = line.words.size() > at + 1;
   if (int{has_end} + int{line.is_on("--prefix")} + int{line.is_on("--from-key")} > 1) {
@@ -266,7 +266,7 @@ int run_peers_close(const Line& line) {
   return finish(line, "closed: members must use TLS\n");
 }
 
-// `example` follows the command's name.
+// Builds an etcdctl-style command. Its help shows "whitewater NAME" followed by `example` as the example.
 Command access_command(const std::string& name, const char* summary, const char* example, int (*run)(const Line&),
                        const Arguments& arguments = {}, const Flags& flags = {}) {
   return etcdctl_command({name, summary, "Example:\n  whitewater " + name + example, run, arguments, flags});

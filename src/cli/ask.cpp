@@ -7,7 +7,7 @@
 
 namespace whitewater::cli {
 
-// The endpoints share their user and their settings of TLS.
+// All endpoints have the same user and the same TLS settings, so it is enough to check these for one endpoint.
 client::Target connect(const Line& line) {
   const int usage = line.is_etcdctl() ? int{EtcdctlExit::usage} : int{CliExit::usage};
   client::Target target = line.target;

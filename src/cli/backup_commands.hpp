@@ -1,5 +1,6 @@
-// The commands `snapshot`, `backup` and `force-new-cluster`: their line as one plain value, and the work behind them,
-// each in a file of its own. They block the calling thread, and a failure leaves as base::FatalError.
+// The commands `snapshot`, `backup` and `force-new-cluster`. BackupCommand holds their parsed arguments, and each
+// command is implemented in its own file. The functions block the calling thread, and throw base::FatalError on
+// failure.
 #pragma once
 
 #include <boost/json/fwd.hpp>
@@ -15,7 +16,7 @@ namespace whitewater::cli {
 struct BackupCommand {
   client::Target client;
   bool is_json = false;
-  std::string path;  // the file or the folder; "-" is standard input or output
+  std::string path;  // The snapshot file or backup folder. "-" means standard input or output.
   std::string data_dir;
 
   backup::Target target;
@@ -30,22 +31,24 @@ struct BackupCommand {
   bool is_once = false;
 };
 
-// Reads a snapshot or the folder of a continuous backup as a restore would, and prints what it holds.
+// Reads a snapshot file or the folder of a continuous backup as a restore would, and prints what it contains.
 void show_snapshot_status(const BackupCommand& command);
-// One line of JSON or the text, as --output says.
+// Prints `json` on one line if --output asks for JSON, and `text` otherwise.
 void print_result(const BackupCommand& command, const boost::json::value& json, const std::string& text);
-// "3 keys, 1 lease, 2 users"
+// Returns a summary of the restored data, such as "3 keys, 1 lease, 2 users, 1 role".
 [[nodiscard]] std::string describe_content(const backup::RestoreSummary& summary);
 
-// From a snapshot or such a folder, into a data directory or into members. A failure leaves nothing behind.
+// Restores a snapshot file or the folder of a continuous backup, either into a data directory or into running members.
+// A failed restore leaves no partial data.
 void restore_snapshot(const BackupCommand& command);
 
-// Asks for increments several times a second and appends them to the folder, until a signal comes. A second thread takes
-// the full snapshots, so that the increments never wait for one. It outlasts members that are away and a folder that is
-// full or damaged, and says so on standard error. Throws for what is wrong from the start, and with --once for every failure.
+// Runs a continuous backup until a signal stops it. Several times a second it fetches the latest changes (an increment)
+// and appends them to the backup folder. A second thread takes the full snapshots, so that they never delay increments.
+// Unreachable members and a full or damaged folder are logged to standard error, and the backup keeps running. Throws
+// for errors that are present at startup, and with --once for every failure.
 void run_continuous_backup(const BackupCommand& command);
 
-// Asks the member that runs on the data directory, and prints its answer.
+// Asks the member that is running on `command.data_dir` to form a new one-member cluster, and prints its response.
 void force_new_cluster(const BackupCommand& command);
 
 }  // namespace whitewater::cli

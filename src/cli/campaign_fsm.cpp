@@ -8,7 +8,7 @@
 namespace whitewater::cli {
 namespace {
 
-// As etcd's clients write it: without zeros in front.
+// Formats a lease id as etcd's clients do in lock keys: in hexadecimal, without leading zeros.
 std::string short_hex(std::int64_t lease) {
   char text[16];
   const auto end = std::to_chars(text, text + sizeof text, static_cast<std::uint64_t>(lease), 16).ptr;
@@ -24,7 +24,7 @@ CampaignFsm::Step ask_range(const etcdserverpb::RangeRequest& range) {
 CampaignFsm::CampaignFsm(const std::string& name, std::int64_t lease, std::string value)
     : prefix_(name + "/"), key_(prefix_ + short_hex(lease)), lease_(lease), value_(std::move(value)) {}
 
-// The key is written unless it exists. So the request may be repeated when its answer was lost.
+// The first request creates this client's key only if it does not exist, so it is safe to retry after a lost response.
 CampaignFsm::Step CampaignFsm::begin() const {
   etcdserverpb::TxnRequest txn;
   etcdserverpb::Compare& is_new = *txn.add_compare();
@@ -75,7 +75,8 @@ CampaignFsm::Step CampaignFsm::on_range(etcdserverpb::RangeResponse range) {
 
 CampaignFsm::Step CampaignFsm::on_rival_gone() { return look(); }
 
-// Everybody waits for the one directly before. So a release wakes one client and not all.
+// Requests the newest key that is older than this client's key. Each client waits only for its direct predecessor in
+// the queue, so releasing the lock wakes one client instead of all.
 CampaignFsm::Step CampaignFsm::look() {
   phase_ = Phase::looking;
   etcdserverpb::RangeRequest before;

@@ -1,6 +1,7 @@
-// How a client of etcd waits for a lock or an office: it writes NAME/LEASE, with the lease's id in hexadecimal, and waits
-// until no older key of NAME is left. Every client that does so waits in the same queue. Pure: lock_commands.cpp sends and
-// watches.
+// The state machine that acquires a lock or wins an election in the same way as etcd's clients. It writes the key
+// NAME/LEASE, where LEASE is the lease id in hexadecimal, and waits until no older key under NAME is left. All clients
+// that follow this protocol wait in the same queue. The class does no I/O; lock_commands.cpp sends the requests and
+// runs the watches.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +18,10 @@ class CampaignFsm {
   CampaignFsm(const std::string& name, std::int64_t lease, std::string value);
 
   enum class Next : std::uint8_t {
-    ask,             // send `request`; it may be repeated
-    wait_for_rival,  // until `rival` is deleted, in a revision after `revision`
-    held,            // it is ours since `revision`; `answer` shows the key
-    lost,            // our key is gone: the lease has ended
+    ask,             // The caller must send `request`, which is safe to retry.
+    wait_for_rival,  // The caller must wait until the key `rival` is deleted in a revision after `revision`.
+    held,            // This client has held the lock since `revision`. `answer` contains its key.
+    lost,            // This client's key no longer exists, because its lease has ended.
   };
   struct Step {
     Next next = Next::ask;
@@ -31,7 +32,8 @@ class CampaignFsm {
   };
 
   [[nodiscard]] Step begin() const;
-  // The body of the answer to `ask`. Nothing if it is not that of etcd's API.
+  // Handles the response body for the request of a `Next::ask` step, and returns the next step. Returns nullopt if the
+  // body is not a response of etcd's API.
   [[nodiscard]] std::optional<Step> on_answer(std::string_view body);
   [[nodiscard]] Step on_rival_gone();
 
@@ -48,7 +50,7 @@ class CampaignFsm {
   std::int64_t lease_;
   std::string value_;
   Phase phase_ = Phase::entering;
-  std::int64_t own_revision_ = 0;  // our key was created in it
+  std::int64_t own_revision_ = 0;  // The revision in which this client's key was created.
   bool has_waited_ = false;
 };
 

@@ -1,5 +1,6 @@
-// `whitewater check`: has every member read and compare all its data now, and follows them until that is over. It asks
-// one endpoint, which asks the members. CheckFsm judges their reports. Blocking; the calling thread.
+// `whitewater check` makes every member read and compare all its data now, and polls until they have finished. It talks
+// to one endpoint, which collects the reports of all members. CheckFsm evaluates the reports. The command blocks the
+// calling thread.
 #include <algorithm>
 
 #include "api/json/writer.hpp"
@@ -15,12 +16,14 @@
 namespace whitewater::cli {
 namespace {
 
-// The pause doubles, so that a small store is done at once and a large one is asked seldom.
+// The polling interval starts at the minimum and doubles up to the maximum. The check of a small store thus returns
+// quickly, and a large store is polled rarely.
 constexpr std::chrono::milliseconds check_pause_min(50);
 constexpr std::chrono::milliseconds check_pause_max(1000);
 
-// Asks the endpoints in turn, each with the whole time-out. The one that answers becomes the first. To begin twice does no
-// harm, so the request goes on like a read.
+// Fetches the members' reports, and also starts the check if `begins` is set. Tries the endpoints in turn, each with
+// the full timeout, and moves the one that answers to the front of `target`. Starting a check twice is harmless, so the
+// request fails over to the next endpoint like a read.
 client::Outcome ask_for_reports(client::Target& target, bool begins) {
   const std::string path(status::check_path);
   const client::Request request{.path = path, .body = begins ? "{}" : "", .path_beside = begins ? "" : path};

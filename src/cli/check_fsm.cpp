@@ -13,7 +13,8 @@ bool is_pass_over(const repair::PassReport& pass, const repair::PassReport& begu
   return pass.number > begun.number || (pass.number == begun.number && !pass.is_running);
 }
 
-// A new process may have reached the same number again, so its count of bytes is looked at too.
+// Returns whether the member has restarted between two reports. The new process may already have reached the same pass
+// number, so the total of bytes read is compared too.
 bool is_of_new_process(const repair::PassReport& pass, const repair::PassReport& before) {
   return pass.number < before.number || pass.read_bytes_total < before.read_bytes_total;
 }
@@ -23,7 +24,8 @@ std::string pass_progress(const repair::PassReport& pass, const repair::PassRepo
   return describe_size(pass.done_bytes) + " of " + describe_size(std::max(pass.total_bytes, pass.done_bytes));
 }
 
-// A member that has lost its vote or its identity comes back with a new id, under its name.
+// Returns the report of `member`, or null. If `may_be_replaced` is set, a report with the same name also matches,
+// because a member that has lost its stored vote or identity rejoins under its name with a new id.
 const repair::MemberReport* find_report(const std::vector<repair::MemberReport>& reports, const CheckedMember& member,
                                         bool may_be_replaced) {
   const repair::MemberReport* successor = nullptr;
@@ -100,7 +102,7 @@ void CheckFsm::on_reports(const std::vector<repair::MemberReport>& reports, Cloc
 void CheckFsm::on_report(const repair::Report& report, Course& course, CheckedMember& member) const {
   const repair::Condition condition = status::condition_of(report);
   const bool is_whole = condition == repair::Condition::whole;
-  // A repair may begin and end between two reports.
+  // Compare the repair counters, because a whole repair may start and finish between two reports.
   const bool has_new_repair =
       report.repairs_total > course.last.repairs_total || report.repairs_in_a_day > course.last.repairs_in_a_day;
   course.was_mended = course.was_mended || has_new_repair;
@@ -117,7 +119,8 @@ void CheckFsm::on_report(const repair::Report& report, Course& course, CheckedMe
     member.result = CheckResult::damaged;
     member.text = status::damage_text(report) + ". Next: " + status::damage_step(report);
   } else if (course.was_damaged && !course.was_mended) {
-    // A dispute has ended in its favour, or it has restarted. Its passes did not get to their end.
+    // The member reported damage and now reports none, without a repair. Either a disagreement between members was
+    // settled in its favour, or it restarted. In both cases its scrub and comparison did not finish.
     member.result = CheckResult::unchecked;
     member.text = "reports no damage any more, and no repair: run the command again. It had found: " + course.damage;
   } else if (course.was_damaged) {

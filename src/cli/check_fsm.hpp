@@ -1,6 +1,6 @@
-// CheckFsm: what `whitewater check` knows of each member, from the reports that it gets one after the other. It says
-// when the check is over, and with which result. Pure: the command asks, and tells the time. Members that join later are
-// not part of the check.
+// CheckFsm tracks the state of each member during `whitewater check`, based on the members' successive reports. It
+// decides when the check is over and what its result is. It does no I/O: the command fetches the reports and passes in
+// the time. Members that join after the start are not part of the check.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,11 @@
 namespace whitewater::cli {
 
 enum class CheckResult : std::uint8_t {
-  running,  // its passes or its repair, or it is silent and may come back
+  running,  // The member is still checking or repairing its data, or it is unreachable and may come back.
   whole,
   mended,
-  damaged,  // and it stays so until a person acts
-  partial,  // its checksums are right, but not all of its records were compared
+  damaged,  // The member has damaged data, and needs an operator to fix it.
+  partial,  // The member's checksums are correct, but not all of its records were compared with other members.
   unchecked,
   restarted,
   silent,
@@ -29,31 +29,35 @@ struct CheckedMember {
   base::NodeId id;
   std::string name;
   CheckResult result = CheckResult::running;
-  std::string text;  // the progress, or the result in words
+  std::string text;  // The member's progress or result, as text for the user.
 };
 
 class CheckFsm {
  public:
-  // `begun` is the answer to the request. A member is given up once it has been silent for `silence_max`.
+  // `begun` holds the members' responses to the request that started the check. The check gives up on a member that has
+  // not answered for `silence_max`.
   CheckFsm(const std::vector<repair::MemberReport>& begun, Clock::time_point now, Clock::duration silence_max);
 
   void on_reports(const std::vector<repair::MemberReport>& reports, Clock::time_point now);
 
   [[nodiscard]] const std::vector<CheckedMember>& members() const { return members_; }
   [[nodiscard]] bool is_over() const;
-  // Every member was checked, and is whole now.
+  // Returns true if every member was checked and its data is now intact, possibly after a repair.
   [[nodiscard]] bool has_passed() const;
 
  private:
   struct Course {
-    repair::Report first;  // has the numbers of the passes that count
+    // The member's report at the start of the check. Its pass numbers identify the scrub and the comparison to wait
+    // for.
+    repair::Report first;
     repair::Report last;
     Clock::time_point heard_at;
     bool has_begun = false;
     bool was_damaged = false;
     bool was_mended = false;
     std::string damage;
-    // How its passes have ended. It stays so, whatever later passes or restarts do.
+    // The result of the member's scrub and comparison passes. Once they have ended, later passes or restarts do not
+    // change this value.
     CheckResult passes = CheckResult::running;
   };
 
@@ -63,7 +67,7 @@ class CheckFsm {
 
   Clock::duration silence_max_;
   std::vector<CheckedMember> members_;
-  std::vector<Course> courses_;  // of members_, in their order
+  std::vector<Course> courses_;  // The state of each member's check, in the same order as `members_`.
 };
 
 }  // namespace whitewater::cli

@@ -34,7 +34,7 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   return pointers;
 }
 
-// Zero bytes end a text for the kernel; a value may hold some.
+// Truncates each string at its first zero byte. A stored value may contain zero bytes, but the kernel takes C strings.
 void cut_at_zero(std::vector<std::string>& texts) {
   for (std::string& text : texts) text.resize(std::strlen(text.c_str()));
 }

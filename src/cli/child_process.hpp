@@ -1,4 +1,5 @@
-// Runs the command that watch and lock were given, or an editor, with more environment variables, until it ends.
+// Runs a child process with additional environment variables, and waits for it to exit. The child is an editor, or the
+// user's command for `watch` or `lock`.
 #pragma once
 
 #include <string>
@@ -8,11 +9,12 @@
 namespace whitewater::cli {
 
 struct ChildEnd {
-  int exit = 0;         // 255 if a signal ended it, 1 if it was not started
-  std::string problem;  // "" with exit code 0
+  int exit = 0;  // The child's exit code. It is 255 if a signal killed the child, and 1 if it could not be started.
+  std::string problem;  // The error message, which is empty if the exit code is 0.
 };
 
-// stdin is empty unless `shares_input`; stdout and stderr are those of this process.
+// Runs `command` with `variables` added to its environment, and waits for it to exit. The child inherits stdout and
+// stderr. It inherits stdin if `shares_input` is set, and otherwise reads from /dev/null.
 [[nodiscard]] ChildEnd run_child(const std::vector<std::string>& command,
                                  const std::vector<std::pair<std::string, std::string>>& variables,
                                  bool shares_input = false);

@@ -14,8 +14,8 @@ constexpr std::size_t endpoints_max = 64;
 constexpr const char* endpoint_default = "127.0.0.1:8090";
 
 struct Setting {
-  std::string text;    // empty: not given
-  std::string source;  // the flag or the variable
+  std::string text;    // The value of the setting, or an empty string if it was not given.
+  std::string source;  // The name of the flag or environment variable that the value came from.
 };
 
 struct Settings {
@@ -26,7 +26,7 @@ struct Settings {
     const auto found = environment.find(name);
     return found == environment.end() ? "" : found->second;
   }
-  // The flag comes before its variable.
+  // Returns the value of `flag`, or of its environment variable if the flag was not given.
   [[nodiscard]] Setting of(const std::string& flag) const {
     if (!line.text(flag).empty()) return {line.text(flag), flag};
     const std::string& name = std::ranges::find(line.command->flags, flag, &Flag::name)->variable;
@@ -137,7 +137,8 @@ Output read_output(const Settings& settings) {
   if (word != "table") throw is_not("--output", form, "simple|table|json", EtcdctlExit::feature);
   if (!line.is_etcdctl()) return Output::table;
   if (is_typed) throw WrongLine{"--output: this command has no table", EtcdctlExit::feature};
-  return Output::simple;  // the variable is for all commands
+  // WHITEWATER_OUTPUT=table applies to all commands, so a command without a table falls back to simple output.
+  return Output::simple;
 }
 
 Flag with_variable(const char* name, const char* value, const char* variable, const char* help) {

@@ -7,7 +7,7 @@
 namespace whitewater::cli {
 namespace {
 
-// A test checks that it names each command.
+// The text of `whitewater --help`. A test checks that it mentions every command.
 constexpr const char* overview = R"(whitewater: a replicated, linearizable key-value store that forms its own cluster
 
 Usage: whitewater COMMAND [flags]
@@ -129,7 +129,7 @@ int run_command_line(const Words& arguments, const Process& process) {
 }
 
 Process this_process() {
-  // Of a member's options only the directory counts, so the others need not be complete.
+  // Only the data directory is taken from the member options, so errors in the other options are ignored.
   return {.environment = [] { return options::gather_option_inputs({}).environment; },
           .data_dir = [] { return load_options(options::gather_option_inputs({})).options.data_dir; }};
 }

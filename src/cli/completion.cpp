@@ -32,7 +32,7 @@ end
 complete -c whitewater -f -a '(__whitewater_words)'
 )";
 
-// The first sentence.
+// Returns a completion for `word` whose description is the first sentence of `help`.
 Completion completion_of(std::string word, std::string_view help) {
   return {std::move(word), std::string(help.substr(0, std::min(help.find(". "), help.find('\n'))))};
 }
@@ -48,7 +48,7 @@ Flags flags_of(const Command& command) {
   return flags;
 }
 
-// A flag with choices has them as its value: "auto|uring|epoll".
+// Returns the choices in a flag's value name such as "auto|uring|epoll", or an empty list if it has no "|".
 std::vector<Completion> choices_of(std::string_view value) {
   std::vector<Completion> choices;
   if (value.find('|') == std::string_view::npos) return choices;
@@ -56,7 +56,7 @@ std::vector<Completion> choices_of(std::string_view value) {
   return choices;
 }
 
-// The next word of the commands whose names begin with `group`: "" or "lease ".
+// Returns the next word of each command whose name starts with `group`, which is for example "" or "lease ".
 std::vector<Completion> names_after(const CommandTable& table, const std::string& group) {
   std::vector<Completion> names;
   for (const Command& command : table.commands) {
@@ -85,7 +85,7 @@ std::vector<Completion> candidates(const CommandTable& table, const Words& words
     for (const Flag& flag : flags) names.push_back(completion_of(flag.name, flag.help));
     return names;
   }
-  // Otherwise the last word is the value of a flag before the command's name.
+  // Offer command names, unless the last word is the value of a flag that precedes the command's name.
   return name_position(words) < words.size() ? names_after(table, group) : std::vector<Completion>();
 }
 

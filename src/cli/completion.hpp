@@ -1,5 +1,5 @@
-// Shell completion, from the tables of commands and options. The shells' scripts only pass the line to the executable,
-// so they are the same for every version. Pure.
+// Computes shell completions from the tables of commands and options, without I/O. The shell scripts only pass the
+// command line to the executable, so they are the same for every version.
 #pragma once
 
 #include <optional>
@@ -13,14 +13,14 @@ namespace whitewater::cli {
 
 struct Completion {
   std::string word;
-  std::string help;  // one line
+  std::string help;  // A one-line description of the word.
 };
 
-// What the last of `words` may become; it may be empty. `words` lacks the program's name. Without a result the shell
-// offers files.
+// Returns the completions of the last element of `words`, which may be an empty string. `words` does not include the
+// program's name. If the result is empty, the shell offers file names.
 [[nodiscard]] std::vector<Completion> complete(const CommandTable& table, const Words& words);
 
-// Nothing for a shell that is not known.
+// Returns the completion script for `shell`, or nullopt if the shell is not supported.
 [[nodiscard]] std::optional<std::string_view> completion_script(std::string_view shell);
 
 }  // namespace whitewater::cli

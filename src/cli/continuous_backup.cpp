@@ -16,14 +16,16 @@ using backup::Cursor;
 using base::ExitCode;
 using base::FatalError;
 
-// The precision of `restore --time`.
+// The time between two requests for new changes. It determines the precision of `restore --time`.
 constexpr auto increment_interval = std::chrono::milliseconds(250);
 constexpr auto disk_retry_pause = std::chrono::seconds(5);
 constexpr auto repeat_line_after = std::chrono::minutes(1);
-// A longer silence is noted in the folder, so that a restore can tell a quiet cluster from a backup that was away.
+// If the cluster has no changes for longer than this, the backup records an empty increment. That lets a restore tell
+// an idle cluster from a backup that was not running.
 constexpr auto unnoted_quiet_max = std::chrono::seconds(1);
 constexpr auto look_interval = std::chrono::seconds(1);
-// Many files on a slow volume are looked at less often.
+// The interval between two checks of the backup folder is at least this multiple of the time that a check takes. A
+// folder with many files on a slow volume is thus checked less often.
 constexpr int look_pause_factor = 20;
 constexpr auto clock_jump_min = std::chrono::seconds(5);
 
@@ -41,7 +43,7 @@ class ContinuousBackup {
   enum class Need : std::uint8_t { nothing, recover, reopen };
 
   void resume();
-  // These three return true when more waits.
+  // turn(), follow() and take() return true if more changes are ready to be fetched right away.
   bool turn();
   bool follow();
   bool take(const std::string& encoded, Clock::time_point asked_at, backup::Time asked_time);
@@ -60,23 +62,27 @@ class ContinuousBackup {
   Need need_ = Need::reopen;
   Cursor cursor_;
   Cursor before_gap_;
-  std::optional<Clock::time_point> up_to_date_at_;  // the increments hold everything from before
-  std::optional<Clock::time_point> verified_at_;    // the same, and the folder was seen to be whole afterwards
+  std::optional<Clock::time_point> up_to_date_at_;  // The backup contains every change that was made before this time.
+  // The backup contained every change made before this time, and the folder was found to be intact afterwards.
+  std::optional<Clock::time_point> verified_at_;
   Clock::time_point appended_at_;
-  std::optional<backup::Time> quiet_until_;  // not in the folder yet
+  // The time until which the cluster had no changes, if that is not yet recorded in the folder.
+  std::optional<backup::Time> quiet_until_;
   Clock::time_point next_look_;
   Clock::time_point next_write_;
   std::chrono::nanoseconds clock_offset_ = time_of_day().time_since_epoch() - Clock::now().time_since_epoch();
   bool has_been_served_ = false;
-  std::optional<Clock::time_point> troubled_at_;  // of the last line about it
+  // When the current error was last logged. Empty while there is no error.
+  std::optional<Clock::time_point> troubled_at_;
 };
 
-// Goes on where the folder ends.
+// Recovers the backup folder, and continues the backup after the last change that the folder contains.
 void ContinuousBackup::resume() {
   if (need_ == Need::reopen) folder_.reopen();
   const Cursor end = folder_.recover();
   if (need_ == Need::reopen) keeper_.on_reopened(end);
-  // A failed write leaves the folder at the cursor, and then what was verified still holds.
+  // Start a new chain of increments only if the folder lost changes. After a mere failed write the folder still reaches
+  // the cursor, so the earlier verification remains valid.
   if (!end.covers(cursor_)) keeper_.on_new_chain(end);
   cursor_ = end;
   up_to_date_at_.reset();
@@ -136,7 +142,8 @@ bool ContinuousBackup::take(const std::string& encoded, Clock::time_point asked_
 }
 
 void ContinuousBackup::prepare_chain(const Cursor& first) {
-  // It may have been founded empty where a restore was meant.
+  // Refuse to follow an empty new cluster if the folder holds the backup of another one. The new cluster may have been
+  // bootstrapped empty by mistake, when a restore was intended.
   const std::vector<base::ClusterId> known = folder_.catalog().clusters();
   if (first.revision() == 1 && !known.empty() && std::ranges::count(known, first.cluster) == 0) {
     throw FatalError(
@@ -145,7 +152,8 @@ void ContinuousBackup::prepare_chain(const Cursor& first) {
   }
   const Cursor end = std::exchange(before_gap_, {});
   if (first.cluster != end.cluster || first.covers(end)) return;
-  // Its disks were replaced by older copies. A restore would join the two histories, which have the same revisions.
+  // The cluster's revision went backwards, so its disks were replaced by older copies. Move the existing backup aside,
+  // or a restore would mix two different histories that use the same revisions.
   log_backup(base::LogLevel::warn,
              fmt::format("the cluster has gone back from revision {} to {}. Its backup so far is now in {}, "
                          "which can be restored and is never deleted",
@@ -181,7 +189,7 @@ bool ContinuousBackup::turn() {
   const bool may_write = Clock::now() >= next_write_;
   if (need_ != Need::nothing && may_write) resume();
   if (need_ == Need::reopen) return false;
-  // Before anything is written, and also while nothing can be: it makes the room.
+  // Run the snapshot keeper before any write, and also while writes fail, because it frees space by deleting old files.
   keeper_.tend(cursor_);
   if (need_ != Need::nothing) return false;
   look_at_folder();

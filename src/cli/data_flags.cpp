@@ -28,7 +28,8 @@ std::int64_t read_count(const Line& line, std::string_view flag, std::string_vie
   return *number;
 }
 
-// `words` are etcdctl's, in the order of the API's numbers. The flag may be missing.
+// Returns the position of the flag's value in `words`, or 0 if the flag was not given. `words` lists etcdctl's names
+// for an enum of the API, in the order of their numbers.
 int read_choice(const Line& line, std::string_view flag, const Words& words, std::string_view shown) {
   const std::string word = options::folded(line.text(flag));
   const auto found = word.empty() ? words.begin() : std::ranges::find(words, word);
@@ -44,7 +45,7 @@ void read_range(const Line& line, Request& request) {
   const bool has_end = line.words.size() > 1;
   if (is_prefix && line.is_on("--from-key")) throw WrongLine{"--prefix and --from-key contradict each other"};
   if (has_end && is_open) throw WrongLine{"RANGE_END: --prefix and --from-key have an end already; leave one out"};
-  // As in etcdctl, an empty prefix means all keys. The API itself refuses an empty key.
+  // As in etcdctl, an empty prefix means all keys. An empty single key is rejected, because the API refuses it.
   if (line.words[0].empty() && !is_open) throw WrongLine{"the key must not be empty"};
   if (has_end && !line.is_on("--range")) {
     throw WrongLine{"RANGE_END: means every key from KEY on, and before RANGE_END. Add --range if that is meant"};
@@ -136,7 +137,8 @@ etcdserverpb::RequestOp request_of_words(const Words& words) {
   if (verb != "put" && verb != "get" && verb != "del") throw WrongLine{"a request is put, get or del"};
   const Command row = verb == "put" ? put_row() : verb == "get" ? get_row() : del_row();
   Line line = parse_arguments(row, std::span(words).subspan(1));
-  line.values["--range"].is_on = true;  // a transaction's text is not typed in passing
+  // The input of a transaction is written deliberately, so RANGE_END needs no confirmation by --range there.
+  line.values["--range"].is_on = true;
   etcdserverpb::RequestOp request;
   if (verb == "put") *request.mutable_request_put() = put_request_of(line);
   if (verb == "get") *request.mutable_request_range() = range_request_of(line);

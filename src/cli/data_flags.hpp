@@ -1,5 +1,5 @@
-// put, get and del: their arguments and flags, and the requests that these mean. One place for the command line and for
-// the text of a transaction. Pure; a line that is wrong leaves as WrongLine.
+// Defines the arguments and flags of `put`, `get` and `del`, and converts them to API requests. The command line and
+// the text input of `txn` share this code. It does no I/O, and throws WrongLine for invalid arguments.
 #pragma once
 
 #include "api/proto/rpc.pb.h"
@@ -7,7 +7,8 @@
 
 namespace whitewater::cli {
 
-// Rows without a text, a function or the client's flags.
+// These functions return a Command with only its name, arguments and own flags. The caller adds the summary, the `run`
+// function and the client flags.
 [[nodiscard]] Command put_row();
 [[nodiscard]] Command get_row();
 [[nodiscard]] Command del_row();
@@ -16,7 +17,7 @@ namespace whitewater::cli {
 [[nodiscard]] etcdserverpb::RangeRequest range_request_of(const Line& line);
 [[nodiscard]] etcdserverpb::DeleteRangeRequest delete_request_of(const Line& line);
 
-// A request in the text of a transaction: put, get or del with its arguments.
+// Parses one request of the input of `txn`. `words` is `put`, `get` or `del`, followed by its arguments.
 [[nodiscard]] etcdserverpb::RequestOp request_of_words(const Words& words);
 
 }  // namespace whitewater::cli

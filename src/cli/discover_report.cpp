@@ -16,7 +16,8 @@ CliText wrong(const std::string& problem) {
   return {true, "whitewater discover: " + problem + "\nTry: whitewater discover --help\n"};
 }
 
-// Takes "--name value" or "--name=value" out of the line. `problem` is set when the value is missing.
+// Removes "--name value" or "--name=value" from `arguments` and returns the value. Sets `problem` if the value is
+// missing.
 std::optional<std::string> take_flag(std::vector<std::string>& arguments, const std::string& name,
                                      std::string& problem) {
   std::optional<std::string> value;

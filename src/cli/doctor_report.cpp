@@ -25,8 +25,8 @@ status::Finding discovery_finding(const options::LoadedOptions& loaded, const st
           "`whitewater discover` asks now, without a member"};
 }
 
-// Whether this process has the environment of the member that was asked. A pod of `helm test` has not, so its
-// environment must not be used to explain the member's silence.
+// Returns whether `endpoint` is on this machine or in this pod, so that this process shares the member's environment. A
+// `helm test` pod, for example, does not, so its environment cannot explain why the member does not answer.
 bool is_own(const base::HostPort& endpoint, const options::Options& options) {
   const std::string& host = endpoint.host;
   return base::is_loopback_host(host) || host == options.pod_ip || discovery::pod_name_of(host) == options.name;
@@ -62,7 +62,8 @@ DoctorReport report_of_silence(const base::HostPort& endpoint, const Silence& si
       {Severity::problem, "process", "no member answers: " + silence.problem,
        "does it run, and listen there? Its log ends with why it stopped: `kubectl logs POD --previous`, or "
        "`journalctl -u whitewater`; its exit code says the same (3 data directory, 4 damage, 7 address in use, 8 replaced or removed)"});
-  // On a workstation no option is set, and its environment says nothing about a member.
+  // Diagnose the environment only if it sets member options. On a workstation it sets none, and is unrelated to any
+  // member.
   const bool is_of_a_member = std::any_of(loaded.sources.begin(), loaded.sources.end(),
                                           [](const auto& one) { return one.second >= options::OptionSource::file; });
   if (!is_of_a_member || !is_own(endpoint, loaded.options)) return report;
@@ -74,7 +75,7 @@ DoctorReport report_of_silence(const base::HostPort& endpoint, const Silence& si
   for (const std::string& warning : loaded.warnings) {
     report.findings.push_back({Severity::warning, "options", "in the environment of this command: " + warning, ""});
   }
-  // Options with errors cannot tell how a member would look for peers.
+  // Report the discovery method only if the options are valid, because invalid options do not determine it.
   if (loaded.errors.empty()) report.findings.push_back(discovery_finding(loaded, place));
   return report;
 }

@@ -1,5 +1,5 @@
-// What `whitewater doctor` prints: the findings of members that answered, and, for one that did not, what can be said
-// without it. Pure text in, text out; doctor.cpp asks the members.
+// Builds the output of `whitewater doctor`: the findings of each member that answered, and a local diagnosis for each
+// member that did not. This code does no I/O; status_commands.cpp sends the requests.
 #pragma once
 
 #include <optional>
@@ -13,28 +13,31 @@
 
 namespace whitewater::cli {
 
-// Its name is empty if no member has answered.
+// The diagnosis for one endpoint. The inherited `name` is empty if no member answered there.
 struct DoctorReport : status::Diagnosis {
   std::string endpoint;
 
   [[nodiscard]] bool has_problem() const;
 };
 
-// Why there was no answer.
+// Describes why an endpoint did not answer.
 struct Silence {
   std::string problem;
-  bool is_explained = false;  // it has its next step, and the member may be well
+  // Whether `problem` already includes advice. In that case the member itself may be healthy.
+  bool is_explained = false;
 };
 
-// nullopt: the body is not a member's report.
+// Parses a member's response to `doctor`. Returns nullopt if the body is not such a report.
 [[nodiscard]] std::optional<DoctorReport> parse_doctor(std::string endpoint, std::string_view body);
-// The report for a member that does not answer. It says so, and if `endpoint` is this machine's or pod's own, also what
-// a member in this process's environment would do. `place` is where that would look for peers.
+// Returns the report for a member that does not answer. If `endpoint` is on this machine or in this pod, the report
+// also describes how a member would behave with this process's environment. `place` is where that member would look for
+// peers.
 [[nodiscard]] DoctorReport report_of_silence(const base::HostPort& endpoint, const Silence& silence,
                                              const options::LoadedOptions& loaded, const std::string& place);
 
 [[nodiscard]] std::string format_doctor(const std::vector<DoctorReport>& reports);
-// [{"endpoint":…,"name":…,"address":…,"ready":…,"findings":[…]},…], as the members' own.
+// Returns the reports in the members' own JSON format, with the endpoint added:
+// [{"endpoint":…,"name":…,"address":…,"ready":…,"findings":[…]},…]
 [[nodiscard]] std::string doctor_as_json(const std::vector<DoctorReport>& reports);
 
 }  // namespace whitewater::cli

@@ -1,4 +1,5 @@
-// Who holds an office, seen from outside: the value of the oldest key of the election. Pure.
+// Tracks the leader of an election as an observer. The leader's proposal is the value of the election's oldest key. The
+// class does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,13 +14,15 @@ class ElectionView {
  public:
   using Holders = std::vector<etcdserverpb::RangeResponse>;
 
-  // What was there when the view began, and then the responses of a watch from the next revision on. Returns what is to be
-  // shown: an answer with one key for each holder and each new proposal of the holder.
+  // Call on_range() with the election's current keys, and then on_watch() with each response of a watch that starts at
+  // the next revision. Both return what to print: one single-key response for each new leader and for each new proposal
+  // of the leader.
   [[nodiscard]] Holders on_range(const etcdserverpb::RangeResponse& answer);
   [[nodiscard]] Holders on_watch(const etcdserverpb::WatchResponse& response);
 
  private:
-  std::map<std::int64_t, mvccpb::KeyValue> candidates_;  // by the revision in which their keys were created
+  // The keys of the election's candidates, indexed by their create revision.
+  std::map<std::int64_t, mvccpb::KeyValue> candidates_;
 };
 
 }  // namespace whitewater::cli

@@ -10,7 +10,8 @@
 namespace whitewater::cli {
 namespace {
 
-// Writes named fields in either form. As in the JSON API, a field that is zero or empty is left out.
+// Appends named fields to a line, as plain text or as JSON. As in the JSON API, fields that are zero or empty are
+// omitted.
 class EntryFields {
  public:
   EntryFields(std::string& line, EntryForm form) : line_(line), json_(line), is_json_(form == EntryForm::json) {}
@@ -21,7 +22,7 @@ class EntryFields {
   void counter(std::string_view name, std::uint64_t value) {
     if (value != 0) word(name, std::to_string(value));
   }
-  // People know a lease by its hexadecimal id, from `lease grant`.
+  // Writes a lease id. Plain text uses hexadecimal, because that is how `lease grant` shows the id to users.
   void lease(std::string_view name, kv::LeaseId id) {
     if (id != 0) word(name, is_json_ ? std::to_string(id) : base::to_hex(static_cast<std::uint64_t>(id)));
   }
@@ -45,7 +46,7 @@ class EntryFields {
     if (is_json_) return json_.bytes_field("value", bytes);
     counter("value_bytes", bytes.size());
   }
-  // An enumerator by its name. One that came undeclared from a client is shown by its number.
+  // Writes the name of an enum value. A client may have sent a value that has no name, which is written as a number.
   template <class Enum>
   void choice(std::string_view name, Enum chosen, std::initializer_list<std::string_view> names) {
     const auto position = static_cast<std::size_t>(chosen);
@@ -53,7 +54,7 @@ class EntryFields {
     word(name, names.begin()[position]);
   }
 
-  // An element of a list has no name.
+  // Opens a nested object. `name` is empty if the object is an element of a list.
   void begin(std::string_view name) {
     if (!is_json_) return append(name, "{");
     if (!name.empty()) json_.key(name);
@@ -92,7 +93,8 @@ class EntryFields {
   bool is_json_;
 };
 
-// Visits a command, or an operation of a transaction. A new kind of command does not compile until it is named here.
+// A visitor that writes the fields of a log command or of a transaction's operation. Adding a new command type causes a
+// compile error until it has an overload here.
 struct CommandFields {
   EntryFields& out;
 
@@ -143,7 +145,7 @@ struct CommandFields {
     out.word("number", std::to_string(compare.number));
   }
 
-  // decode_command has bounded the depth.
+  // The recursion into nested transactions is safe, because decode_command has limited their depth.
   void operator()(const kv::RequestOp& operation) const { std::visit(*this, operation.op); }
 
   void operator()(const kv::TxnRequest& txn) const {
@@ -194,7 +196,7 @@ struct CommandFields {
     out.end();
   }
 
-  // password_hash and token_key are left out: a dump is attached to bug reports.
+  // password_hash and token_key are omitted, because log dumps get attached to bug reports.
   void operator()(const kv::ChangeAuth& change) const {
     out.begin("auth");
     out.choice("change", change.kind,
@@ -242,7 +244,7 @@ struct CommandFields {
     out.end();
   }
 
-  // Their records hold passwords.
+  // Only the numbers of records are written, because the mirrored records contain passwords.
   void operator()(const kv::MirrorTables& step) const {
     out.begin("standby_tables");
     out.choice("cause", step.cause, {"load", "poll", "client"});

@@ -132,7 +132,7 @@ std::string value_json(std::string_view name, const boost::json::value& value) {
   return boost::json::serialize(value);
 }
 
-// Makes only the form that is asked for: a range may be large.
+// Renders `response` only in the requested format, because a range response may be large.
 std::string form_of(Output output, const auto& response, const std::string& json) {
   if (output == Output::json) return json + "\n";
   if (output == Output::etcd_json) return etcdctl_json(json) + "\n";

@@ -1,5 +1,6 @@
-// The API's answers as etcdctl prints them: plain lines, `fields`, or its JSON with numbers as numbers. Pure. Here are
-// the forms of keys and values, which several families of commands show, and the pieces that the others need.
+// Formats API responses as etcdctl does: as plain lines, in the `fields` format, or as etcdctl's JSON, in which numbers
+// are not quoted. This file formats the key-value responses that several commands print, and has building blocks for
+// other responses. It does no I/O.
 #pragma once
 
 #include <string>
@@ -10,13 +11,14 @@
 
 namespace whitewater::cli {
 
-// One answer in each form.
+// One response, rendered in each of etcdctl's output formats.
 struct Forms {
   std::string lines;
   std::string fields;
-  std::string etcd_json;  // without a line end
+  std::string etcd_json;  // The response as etcdctl's JSON, without a trailing newline.
 };
-// `json` is the API's own answer. These return the form that is asked for, with the line end.
+// These functions return a response in the format `output`, including the trailing newline. `json` is the response as
+// the API sent it.
 [[nodiscard]] std::string format_answer(Output output, const Forms& forms, const std::string& json);
 [[nodiscard]] std::string format_answer(Output output, const etcdserverpb::PutResponse& put, const std::string& json);
 [[nodiscard]] std::string format_answer(Output output, const etcdserverpb::RangeResponse& range,
@@ -26,14 +28,14 @@ struct Forms {
 [[nodiscard]] std::string format_answer(Output output, const etcdserverpb::TxnResponse& txn, const std::string& json);
 [[nodiscard]] std::string format_answer(Output output, const etcdserverpb::WatchResponse& watch);
 
-// A line of the form `fields`.
+// Returns one line of etcdctl's `fields` format: `"name" : value`.
 [[nodiscard]] std::string field(std::string_view name, std::string_view value);
 [[nodiscard]] std::string field(std::string_view name, std::integral auto number) {
   return field(name, std::to_string(number));
 }
 [[nodiscard]] std::string header_fields(const etcdserverpb::ResponseHeader& header);
 
-// etcdctl's JSON of a message, from the API's. The order of the fields stays.
+// Converts a message from the API's JSON to etcdctl's JSON, and keeps the order of the fields.
 [[nodiscard]] std::string etcdctl_json(std::string_view json);
 
 }  // namespace whitewater::cli

@@ -1,28 +1,28 @@
-// The families of commands. Each is one file with the rows, the functions and the output of its commands, and
-// commands.cpp joins them to the table.
+// Each function returns a group of related commands. A group's file contains the definitions, the implementation and
+// the output of its commands. commands.cpp joins the groups into the command table.
 #pragma once
 
 #include "cli/command.hpp"
 
 namespace whitewater::cli {
 
-[[nodiscard]] Commands kv_commands();          // put, get, txn, compact
-[[nodiscard]] Commands key_commands();         // del, ls, edit, export, import; in the folder keys
-[[nodiscard]] Commands watch_commands();       // watch
-[[nodiscard]] Commands undo_commands();        // history, diff, undo; in the folder undo
-[[nodiscard]] Commands lease_commands();       // lease
-[[nodiscard]] Commands lock_commands();        // lock, elect
-[[nodiscard]] Commands status_commands();      // members, status, doctor, alarm
-[[nodiscard]] Commands check_commands();       // check
-[[nodiscard]] Commands top_commands();         // top
-[[nodiscard]] Commands quota_commands();       // quota
-[[nodiscard]] Commands standby_commands();     // standby
-[[nodiscard]] Commands membership_commands();  // member, membership, scale, drain
-[[nodiscard]] Commands access_commands();      // auth, user, role, peers
-[[nodiscard]] Commands backup_commands();      // snapshot, backup, force-new-cluster
-[[nodiscard]] Commands release_commands();     // start-empty, restore-once
-[[nodiscard]] Commands local_commands();       // serve, config, discover, create-secret, version
-[[nodiscard]] Commands log_commands();         // log dump
-[[nodiscard]] Commands help_commands();        // completion, manual
+[[nodiscard]] Commands kv_commands();   // Defines `put`, `get`, `txn` and `compact`.
+[[nodiscard]] Commands key_commands();  // Defines `del`, `ls`, `edit`, `export` and `import` in keys/.
+[[nodiscard]] Commands watch_commands();
+[[nodiscard]] Commands undo_commands();  // Defines `history`, `diff` and `undo` in undo/.
+[[nodiscard]] Commands lease_commands();
+[[nodiscard]] Commands lock_commands();    // Defines `lock` and `elect`.
+[[nodiscard]] Commands status_commands();  // Defines `members`, `status`, `doctor` and `alarm`.
+[[nodiscard]] Commands check_commands();
+[[nodiscard]] Commands top_commands();
+[[nodiscard]] Commands quota_commands();
+[[nodiscard]] Commands standby_commands();
+[[nodiscard]] Commands membership_commands();  // Defines `member`, `membership`, `scale` and `drain`.
+[[nodiscard]] Commands access_commands();      // Defines `auth`, `user`, `role` and `peers`.
+[[nodiscard]] Commands backup_commands();      // Defines `snapshot`, `backup` and `force-new-cluster`.
+[[nodiscard]] Commands release_commands();     // Defines `start-empty` and `restore-once`.
+[[nodiscard]] Commands local_commands();       // Defines `serve`, `config`, `discover`, `create-secret` and `version`.
+[[nodiscard]] Commands log_commands();         // Defines `log dump`.
+[[nodiscard]] Commands help_commands();        // Defines `completion` and `manual`.
 
 }  // namespace whitewater::cli

@@ -13,21 +13,22 @@ constexpr std::size_t column_gap = 2;
 constexpr std::size_t name_columns_min = 16;
 constexpr std::string_view omission = "...";
 
-// A prefix says most at its end, so that part is the longer one.
+// Shortens `text` to `columns` by replacing its middle with "...". The end of a key prefix is its most informative
+// part, so more of the end is kept than of the start.
 std::string shortened(std::string_view text, std::size_t columns) {
   if (width_of(text) <= columns) return std::string(text);
   const std::string_view head = cut_to_width(text, (columns - omission.size()) / 3);
   const std::size_t tail_columns = columns - omission.size() - width_of(head);
   std::string_view tail = text.substr(cut_to_width(text, width_of(text) - tail_columns).size());
   if (width_of(tail) > tail_columns)
-    tail.remove_prefix(cut_to_width(tail, 2).size());  // a wide character stood at the edge
+    tail.remove_prefix(cut_to_width(tail, 2).size());  // The cut fell inside a double-width character, so drop it.
   return std::string(head).append(omission).append(tail);
 }
 
 }  // namespace
 
 std::string format_fitted(const Table& table, Width width) {
-  std::vector<std::size_t> widths;  // with their gaps; 0: the column is left out
+  std::vector<std::size_t> widths;  // The width of each column, including its gap. 0 marks a dropped column.
   for (std::size_t i = 0; i < table.header.size(); ++i) {
     widths.push_back(width_of(table.header[i]) + column_gap);
     for (const Words& row : table.rows) widths[i] = std::max(widths[i], width_of(row.at(i)) + column_gap);

@@ -1,4 +1,5 @@
-// A table that gives up columns, and then a part of each name, to fit a terminal. Pure.
+// Formats a table to fit the width of a terminal, without I/O. It first drops optional columns, and then shortens the
+// names in the first column.
 #pragma once
 
 #include <cstddef>
@@ -13,12 +14,12 @@ namespace whitewater::cli {
 struct Table {
   Words header;
   std::vector<Words> rows{};
-  Words spare_columns{};  // by their headers, in the order in which they are left out
+  Words spare_columns{};  // The headers of the columns that may be dropped, in the order in which they are dropped.
 };
 
 struct Width {
   std::size_t columns = std::numeric_limits<std::size_t>::max();
-  bool may_shorten = false;  // the cells of the first column lose their middle
+  bool may_shorten = false;  // Whether cells of the first column may be shortened by replacing their middle with "...".
 };
 
 [[nodiscard]] std::string format_fitted(const Table& table, Width width);

@@ -1,4 +1,4 @@
-// The commands that describe the others: completion and manual. Packages hold what they print.
+// The commands `completion` and `manual`, which describe the other commands. The release packages ship their output.
 #include "cli/commands.hpp"
 #include "cli/completion.hpp"
 #include "cli/families.hpp"

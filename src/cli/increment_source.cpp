@@ -9,7 +9,8 @@
 namespace whitewater::cli {
 namespace {
 
-// A member that has just restarted knows less than the others. One endpoint may be a load balancer in front of all.
+// How many times every endpoint is tried before a gap in the backup is accepted. A member that has just restarted has
+// fewer changes available than the others, and a single endpoint may be a load balancer for all members.
 constexpr std::size_t gap_rounds = 4;
 
 }  // namespace

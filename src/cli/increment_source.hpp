@@ -1,5 +1,5 @@
-// IncrementSource: asks the members for the next increment of a continuous backup. It stays with the member that has
-// answered last. Blocks the calling thread.
+// IncrementSource fetches the next increment (batch of changes) of a continuous backup from the members. It keeps using
+// the member that answered last. It blocks the calling thread.
 #pragma once
 
 #include <string>
@@ -14,13 +14,16 @@ class IncrementSource {
  public:
   struct Failure {
     std::string text;
-    bool is_refusal = false;  // of every member: a wrong user, or a version without increments
+    // Whether every member refused the request, for example because the user is wrong or the members' version does not
+    // serve increments.
+    bool is_refusal = false;
   };
   using Answer = std::variant<std::string, backup::Gap, Failure>;
 
   explicit IncrementSource(const client::Target& client) : client_(client) {}
 
-  // An encoded increment. A gap only when no member has been able to go on for some time.
+  // Returns the next encoded increment (batch of changes), or a Failure. Returns a Gap only if, after several rounds
+  // over the endpoints, no member can continue from the backup's cursor.
   [[nodiscard]] Answer ask(const backup::Question& question);
 
  private:

@@ -1,4 +1,4 @@
-// Standard input: the whole of it, or line by line. Used on the calling thread.
+// Reads standard input, either all at once or line by line, on the calling thread.
 #pragma once
 
 #include <cstddef>
@@ -7,16 +7,18 @@
 
 namespace whitewater::cli {
 
-// Far more than the server accepts, because its refusal explains more.
+// The limit for data from standard input. It is far above what the server accepts, because the server's error for an
+// oversized request is more informative.
 inline constexpr std::size_t input_bytes_max = 16UL << 20;
 
-// nullopt: it cannot be read, or is longer.
+// Returns all of standard input, or nullopt if it cannot be read or exceeds input_bytes_max.
 [[nodiscard]] std::optional<std::string> read_standard_input();
 
-// Without the line end. nullopt: the input has ended, even in the middle of a line, or the line is longer.
+// Returns the next line of standard input without its newline. Returns nullopt if the input ends before a newline, or
+// if the line exceeds input_bytes_max.
 [[nodiscard]] std::optional<std::string> next_input_line();
 
-// A line from the terminal, which does not show it. nullopt: standard input is no terminal.
+// Prompts for a line on the terminal without echoing it. Returns nullopt if standard input is not a terminal.
 [[nodiscard]] std::optional<std::string> ask_hidden(const std::string& prompt);
 
 }  // namespace whitewater::cli

@@ -1,4 +1,5 @@
-// The commands put, get, txn and compact. The flags of the first two are in data_flags.cpp, which txn shares.
+// The commands `put`, `get`, `txn` and `compact`. The flags of `put` and `get` are in data_flags.cpp, because `txn`
+// uses them too.
 #include <unistd.h>
 
 #include "base/utf8.hpp"
@@ -24,12 +25,13 @@ int run_put(const Line& line) {
     put.set_value(std::move(*value));
   }
   const std::string body = body_of(line, call(target, writing("/etcdserverpb.KV/Put"), put), unknown_write);
-  // The write is done, whatever the body holds.
+  // The write has succeeded at this point, so a response that cannot be parsed is not treated as an error.
   const auto response = client::message_in<etcdserverpb::PutResponse>(body).value_or(etcdserverpb::PutResponse());
   return finish(line, format_answer(line.output, response, body));
 }
 
-// Raw bytes, or a table. A terminal gets no control characters.
+// Formats a range response as raw keys and values, or as a table. Control characters are escaped if stdout is a
+// terminal.
 std::string format_range(const Line& line, const etcdserverpb::RangeResponse& range) {
   if (line.is_on("--count-only")) return std::to_string(range.count()) + "\n";
   if (line.output == Output::table) {
@@ -93,7 +95,8 @@ int run_txn(const Line& line) {
   return finish(line, format_answer(line.output, response_in<etcdserverpb::TxnResponse>(body), body));
 }
 
-// By Status, which a member also answers when clients have taken all of its connections.
+// Returns the store's current revision. It uses the Status method, which a member answers even when clients have used
+// up all of its connections.
 std::int64_t current_revision(const Line& line, const client::Target& target) {
   const std::string body =
       body_of(line, call(target, reading("/etcdserverpb.Maintenance/Status"), etcdserverpb::StatusRequest()));

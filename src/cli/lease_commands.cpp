@@ -18,14 +18,14 @@ constexpr auto renewal_pause = std::chrono::milliseconds(200);
 
 std::string lease_text(std::int64_t lease) { return base::to_hex(static_cast<std::uint64_t>(lease)); }
 
-// etcdctl's JSON of a lease has the fields of the header beside its own.
+// Returns etcdctl's JSON for a lease response, in which the header's fields are at the same level as the fields `own`.
 std::string lease_json(const etcdserverpb::ResponseHeader& header, const std::string& own) {
   std::string json = etcdctl_json(client::json_of(header));
   json.pop_back();
   return json + (json == "{" ? "" : ",") + own + "}";
 }
 
-// Of a grant or a renewal.
+// Renders the response to a lease grant or renewal in each of etcdctl's output formats.
 Forms granted_forms(const auto& response, const std::string& line, const char* more_json) {
   return {"lease " + lease_text(response.id()) + line + "\n",
           header_fields(response.header()) + field("ID", response.id()) + field("TTL", response.ttl()),
@@ -33,7 +33,8 @@ Forms granted_forms(const auto& response, const std::string& line, const char* m
                                             ",\"TTL\":" + std::to_string(response.ttl()) + more_json)};
 }
 
-// etcdctl has a code of its own for a question about leases that fails.
+// Returns the response body of a lease query. If the query failed, throws Failure with the special exit code that
+// etcdctl uses for this case.
 std::string answer_of_question(client::Outcome outcome) {
   if (!outcome.is_done()) throw Failure{EtcdctlExit::connection, problem_of(outcome)};
   return std::move(outcome.body);
@@ -103,7 +104,7 @@ int run_lease_list(const Line& line) {
   return finish(line, format_answer(line.output, forms, body));
 }
 
-// Until the lease has ended, also while the members have no leader for a time.
+// Renews the lease until it expires or is revoked. Keeps retrying while the cluster temporarily has no leader.
 int run_keep_alive(const Line& line) {
   const std::int64_t lease = read_lease_id("ID", line.words[0]);
   const bool is_once = line.is_on("--once");
@@ -154,7 +155,7 @@ Commands lease_commands() {
                            .summary = "Shows the ids of all leases.",
                            .examples = "Example:\n  whitewater lease list",
                            .run = run_lease_list,
-                           .counts_words = false}),  // etcdctl ignores arguments
+                           .counts_words = false}),  // etcdctl also ignores extra arguments here.
           long_etcdctl_command({"lease keep-alive",
                                 "Renews a lease again and again, until Ctrl-C.",
                                 "Examples:\n  whitewater lease keep-alive 32695410dcc0ca06\n"

@@ -17,7 +17,8 @@ std::chrono::milliseconds renewal_interval(std::int64_t ttl_seconds) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(bounded_ttl(ttl_seconds)) / 3;
 }
 
-// A renewal is a stream with one message, so its answer has the form of a stream. It may be repeated, as a read may.
+// LeaseKeepAlive is a streaming method, so the response is parsed as a stream with one message. A renewal is safe to
+// retry, so it is sent like a read.
 client::Outcome renew_lease(const client::Target& target, std::int64_t lease, client::Clock::time_point deadline,
                             etcdserverpb::LeaseKeepAliveResponse& response) {
   etcdserverpb::LeaseKeepAliveRequest request;
@@ -43,7 +44,8 @@ void LeaseKeeper::run(const client::Target& target, std::int64_t lease, std::int
   auto end = client::Clock::now() + ttl;
   stop_.wait(interval);
   while (!stop_.is_wanted) {
-    // The server counts from a moment after this one, so the lease holds at least as long as is thought here.
+    // Take the time before sending. The server restarts the TTL later than this, so the lease lasts at least until
+    // `end`.
     const auto asked = client::Clock::now();
     etcdserverpb::LeaseKeepAliveResponse renewal;
     const bool is_renewed = renew_lease(target, lease, std::min(end, asked + interval), renewal).is_done();
@@ -52,7 +54,7 @@ void LeaseKeeper::run(const client::Target& target, std::int64_t lease, std::int
       has_ended_ = true;
       return owner.request();
     }
-    // After a failure soon again: the time is running.
+    // Retry sooner after a failed renewal, because the lease is running out.
     stop_.wait(is_renewed ? interval : interval / 4);
   }
 }

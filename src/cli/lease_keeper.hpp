@@ -1,4 +1,5 @@
-// Renews a lease in a thread of its own, as long as the object lives. Tells the owner when the lease has ended.
+// LeaseKeeper renews a lease on a background thread for as long as the object exists. It notifies its owner when the
+// lease has expired or was revoked.
 #pragma once
 
 #include <atomic>
@@ -10,17 +11,17 @@
 
 namespace whitewater::cli {
 
-// After which part of its time a lease is renewed: a third, as etcd's clients do. At least once a day.
+// Returns the time between two renewals of a lease: a third of its TTL, as in etcd's clients, but at most one day.
 [[nodiscard]] std::chrono::milliseconds renewal_interval(std::int64_t ttl_seconds);
 
-// Renews it once. The response has no TTL if there is no such lease.
+// Renews the lease once. If the lease does not exist, the TTL in `response` is not set.
 [[nodiscard]] client::Outcome renew_lease(const client::Target& target, std::int64_t lease,
                                           client::Clock::time_point deadline,
                                           etcdserverpb::LeaseKeepAliveResponse& response);
 
 class LeaseKeeper {
  public:
-  // `ttl_seconds` is what the server has granted. `owner` is stopped when the lease has ended.
+  // `ttl_seconds` is the TTL that the server granted. The keeper calls `owner.request()` when the lease has ended.
   LeaseKeeper(const client::Target& target, std::int64_t lease, std::int64_t ttl_seconds, Stop& owner);
   ~LeaseKeeper();
   LeaseKeeper(const LeaseKeeper&) = delete;

@@ -1,5 +1,5 @@
-// The commands that call no member: serve, config, discover, create-secret and version. What needs a reactor is run by
-// the process (Process in command.hpp).
+// The commands that send no request to a member: `serve`, `config`, `discover`, `create-secret` and `version`. Work
+// that needs a reactor (an event loop) is delegated to the callbacks of Process (command.hpp).
 #include <algorithm>
 
 #include "cli/client_flags.hpp"

@@ -1,4 +1,5 @@
-// The commands `lock` and `elect`. They hold what they have won until Ctrl-C, SIGTERM or the end of the user's command.
+// The commands `lock` and `elect`. They hold the lock or the leadership until Ctrl-C, SIGTERM or the exit of the user's
+// command.
 #include <algorithm>
 #include <optional>
 #include <thread>
@@ -20,9 +21,9 @@ namespace whitewater::cli {
 namespace {
 
 constexpr auto retry_pause = std::chrono::milliseconds(200);
-constexpr std::int64_t elect_ttl_seconds = 60;  // that of the sessions of etcd's clients
+constexpr std::int64_t elect_ttl_seconds = 60;  // This is the default session TTL of etcd's clients.
 
-// May be repeated: a lease whose answer was lost ends by itself.
+// Grants a lease. The request is retried like a read, because a lease whose response was lost simply expires.
 etcdserverpb::LeaseGrantResponse grant_lease(const Line& line, const client::Target& target, std::int64_t ttl_seconds) {
   etcdserverpb::LeaseGrantRequest request;
   request.set_ttl(ttl_seconds);
@@ -32,8 +33,8 @@ etcdserverpb::LeaseGrantResponse grant_lease(const Line& line, const client::Tar
   return std::move(*grant);
 }
 
-// One wait for a lock or an office, with the lease behind it. Ctrl-C and SIGTERM stop it, so that it can give back what
-// it holds.
+// One attempt to acquire and hold a lock or win an election, together with the lease that backs it. The session catches
+// Ctrl-C and SIGTERM, so that it can release what it holds before the process exits.
 class Session {
  public:
   Session(const Line& line, std::int64_t ttl_seconds)
@@ -43,7 +44,8 @@ class Session {
         lease_(grant_lease(line, target_, ttl_seconds)),
         keeper_(target_, lease_.id(), lease_.ttl(), control_.stop) {}
 
-  // Waits until it has won. Then it runs `child`, or without one holds until it is stopped. Returns the exit code.
+  // Waits until the lock or election is won. Then runs the command `child`, or, if `child` is empty, holds the lock
+  // until the session is stopped. Returns the exit code.
   [[nodiscard]] int run(const std::string& proposal, const Words& child) {
     CampaignFsm fsm(line_.words[0], lease_.id(), proposal);
     const auto result = campaign(fsm);
@@ -58,7 +60,7 @@ class Session {
   }
 
  private:
-  // The text says why it was not won.
+  // Drives `fsm` until the lock or election is won, and returns its final step. On failure, returns an error message.
   std::variant<CampaignFsm::Step, std::string> campaign(CampaignFsm& fsm) {
     CampaignFsm::Step step = fsm.begin();
     while (!control_.stop.is_wanted) {
@@ -68,7 +70,7 @@ class Session {
           if (auto next = outcome.is_done() ? fsm.on_answer(outcome.body) : std::nullopt) {
             step = std::move(*next);
           } else if (outcome.is_retryable) {
-            std::this_thread::sleep_for(retry_pause);  // as long as the lease holds
+            std::this_thread::sleep_for(retry_pause);  // Retry for as long as the lease is alive.
           } else {
             return outcome.is_done() ? not_etcds_answer : outcome.problem;
           }
@@ -86,7 +88,8 @@ class Session {
     return keeper_.has_ended() ? "no member has renewed the lease in time" : "stopped while waiting";
   }
 
-  // True once the key is deleted, or when that can no longer be seen in the history.
+  // Waits for the deletion of the key `step.rival`. Returns true once it is deleted, or if the watch was cancelled, for
+  // example by a compaction. Returns false if the session was stopped.
   bool wait_for_deletion(const CampaignFsm::Step& step) {
     const WatchEnd end = run_watch(target_, {step.rival, "", step.revision + 1}, control_, [](const auto& response) {
       return std::ranges::count(response.events(), mvccpb::Event::DELETE, &mvccpb::Event::type) == 0;
@@ -102,8 +105,8 @@ class Session {
                                             line_.words[0] + " now");
   }
 
-  // Deletes the key of the session with its lease. The request may be repeated: a lease that is gone already was ended
-  // by an attempt whose answer was lost.
+  // Revokes the session's lease, which deletes its key, and returns the exit code. The request is safe to retry: if the
+  // lease is not found, an earlier attempt whose response was lost has revoked it.
   int give_back(int exit) {
     if (keeper_.has_ended()) {
       return complain(exit, "the lease ended early: no member has renewed it in time. Others may have held it since");
@@ -131,7 +134,7 @@ class Session {
   LeaseKeeper keeper_;
 };
 
-// Shows who holds the office until Ctrl-C.
+// Prints each leader of the election until Ctrl-C.
 int show_holders(const Line& line) {
   const client::Target target = connect(line);
   WatchControl control;
@@ -146,7 +149,9 @@ int show_holders(const Line& line) {
       is_printed = is_printed && print(format_answer(line.output, holder, client::json_of(holder)));
     return is_printed;
   };
-  bool is_shown = false;  // a first look that fails ends the command: perhaps the endpoints are wrong
+  // Errors are retried only after the first successful read, because an initial failure may mean that the endpoints are
+  // wrong.
+  bool is_shown = false;
   while (!control.stop.is_wanted && is_printed) {
     const client::Outcome outcome = call(target, reading("/etcdserverpb.KV/Range"), request);
     if (outcome.is_retryable && is_shown) {
@@ -160,7 +165,8 @@ int show_holders(const Line& line) {
     watched.revision = range.header().revision() + 1;
     const WatchEnd end =
         run_watch(target, watched, control, [&](const auto& response) { return print_each(view.on_watch(response)); });
-    if (!end.is_stopped) std::this_thread::sleep_for(retry_pause);  // the history is gone: look again
+    // If the server cancelled the watch because the history was compacted, read the keys again after a short delay.
+    if (!end.is_stopped) std::this_thread::sleep_for(retry_pause);
   }
   return is_printed ? 0 : EtcdctlExit::error;
 }

@@ -1,5 +1,5 @@
-// `whitewater log dump`: prints the Raft log of a stopped member. Uses no network and writes no file. docs/cli.md holds
-// its contract.
+// `whitewater log dump` prints the Raft log of a stopped member. It uses no network and writes no file. docs/cli.md
+// specifies its behaviour.
 #include <cerrno>
 #include <limits>
 #include <system_error>
@@ -37,7 +37,7 @@ void dump_log(const std::string& data_dir, std::uint64_t from_index, std::uint64
     throw base::FatalError(base::ExitCode::failure,
                            "cannot write the output: " + std::generic_category().message(error));
   });
-  // Entries that were asked for and are not there must not pass unnoticed.
+  // Tell the user if the log does not contain the requested entries, so that their absence is noticed.
   if (extent.first > extent.last) {
     complain(CliExit::ok, "the log holds no entry");
   } else if (!has_printed || extent.first.value > std::max<std::uint64_t>(from_index, 1)) {
@@ -56,7 +56,7 @@ std::uint64_t read_log_index(const Line& line, const std::string& flag, std::uin
 int run_log_dump(const Line& line) {
   const std::string data_dir = line.has("--data-dir") ? line.text("--data-dir") : line.process.data_dir();
   if (data_dir.empty()) throw WrongLine{"--data-dir: must not be empty"};
-  const std::uint64_t from_index = read_log_index(line, "--from", 0);  // 0: the oldest entry
+  const std::uint64_t from_index = read_log_index(line, "--from", 0);  // 0 starts at the oldest entry.
   const std::uint64_t to_index = read_log_index(line, "--to", std::numeric_limits<std::uint64_t>::max());
   if (from_index > to_index) throw WrongLine{"--from is greater than --to"};
   const std::string form = line.has("--output") ? line.text("--output") : "simple";

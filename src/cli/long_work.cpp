@@ -78,7 +78,7 @@ void ProgressLine::show(std::string lines) {
     clear();
     shown_lines_ = static_cast<std::size_t>(std::ranges::count(lines, '\n'));
     lines.pop_back();
-    // The terminal must not wrap a long line meanwhile: clear() would not know how far to go up.
+    // Turn off line wrapping while printing. If a long line wrapped, clear() would not know how many rows to erase.
     lines = "\x1b[?7l" + lines + "\x1b[?7h";
   }
   std::fputs(lines.c_str(), stderr);

@@ -1,5 +1,4 @@
-// What a command does beside work that takes long: it shows its progress on standard error, and it looks whether the
-// work is to stop.
+// Support for long-running commands: showing progress on standard error, and checking whether the command should stop.
 #pragma once
 
 #include <string>
@@ -11,18 +10,20 @@
 
 namespace whitewater::cli {
 
-// Of all threads of the process.
+// Returns the stop flag for long-running work, which all threads of the process share.
 [[nodiscard]] Stop& work_stop();
 [[nodiscard]] inline bool is_stopped() { return work_stop().is_wanted; }
-// Throws base::FatalError once the work is to stop.
+// Throws base::FatalError if a stop has been requested.
 void check_not_stopped();
-// Ends early when the work is to stop.
+// Sleeps for `time`, but returns early if a stop is requested.
 inline void pause_for(std::chrono::milliseconds time) { work_stop().wait(time); }
 
-// A signal stops the work, and base::FatalError ends it with a message. Returns the exit code.
+// Runs `work` and returns its exit code. SIGINT and SIGTERM request a stop through work_stop(). If `work` throws
+// base::FatalError, the error is printed and converted to an exit code.
 [[nodiscard]] int run_long_work(const std::function<int()>& work);
 
-// One line that changes on a terminal; elsewhere a line every few seconds. Short work shows nothing.
+// Shows progress on standard error. On a terminal it updates one line in place, and elsewhere it prints a line every
+// few seconds. It shows nothing if the work finishes quickly.
 class ProgressLine {
  public:
   ProgressLine();
@@ -30,18 +31,18 @@ class ProgressLine {
   ProgressLine(const ProgressLine&) = delete;
   ProgressLine& operator=(const ProgressLine&) = delete;
 
-  // Also calls check_not_stopped(). Valid while this object lives.
+  // Returns a callback that shows progress and calls check_not_stopped(). The callback must not outlive this object.
   [[nodiscard]] backup::Progress callback(std::string (*describe)(std::uint64_t) = describe_size);
-  // Several lines in the place of the one, each with its line feed.
+  // Replaces the displayed progress with `lines`. Each line must end with a newline.
   void show(std::string lines);
-  // Before anything else is printed.
+  // Erases the progress from the terminal. Call this before printing anything else.
   void clear();
 
  private:
   [[nodiscard]] bool is_due() const;
 
   bool is_terminal_;
-  std::size_t shown_lines_ = 0;  // on a terminal
+  std::size_t shown_lines_ = 0;  // The number of progress lines that are currently on the terminal.
   Clock::time_point shown_at_ = Clock::now();
 };
 

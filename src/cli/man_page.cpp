@@ -42,7 +42,7 @@ The manual is in
 below the prefix of the installation.
 )";
 
-// Nothing in the result is a request or an escape to roff.
+// Escapes `text` so that roff interprets no part of it as a request or an escape sequence.
 std::string roff_text(std::string_view text) {
   std::string out;
   for (const char c : text) {
@@ -106,7 +106,7 @@ std::string roff_options() {
   return text;
 }
 
-// The end of a help text.
+// Returns the "Exit codes" section at the end of `help`, formatted as roff.
 std::string roff_exit_codes(std::string_view help) {
   constexpr std::string_view heading = "Exit codes";
   help.remove_prefix(help.find_first_not_of(":\n", help.rfind(heading) + heading.size()));

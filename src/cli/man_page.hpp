@@ -1,4 +1,4 @@
-// The man page whitewater(1), in roff, from the tables of commands and options. Pure.
+// Generates the man page whitewater(1) in roff from the tables of commands and options. Does no I/O.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// The commands that change or explain the membership: member, membership, scale, drain. The rules are the cluster's
-// own: these commands ask and report.
+// The commands that change or explain the membership: `member`, `membership`, `scale` and `drain`. The cluster enforces
+// the membership rules; these commands only send requests and print the results.
 #include <algorithm>
 #include <limits>
 #include <thread>
@@ -18,8 +18,8 @@ namespace whitewater::cli {
 namespace {
 
 constexpr std::chrono::milliseconds poll_interval{200};
-// The members are asked again only if there is enough time for an answer. Otherwise the last known reason is reported,
-// which says more than a time-out.
+// `scale` polls the members again only if at least this much time is left for a response. Otherwise it reports the last
+// known error, which is more informative than a timeout.
 constexpr std::chrono::milliseconds look_time{1500};
 
 std::string body_of_done(client::Outcome outcome) {
@@ -33,7 +33,8 @@ std::vector<status::MemberRow> ask_members(const client::Target& target, Clock::
   return std::move(*members);
 }
 
-// Finds the member by name, else by id. Two members may have one name while one replaces the other.
+// Returns the id of the member whose name, id or address is `word`. Throws Failure unless exactly one member matches.
+// Two members can have the same name while one replaces the other.
 std::uint64_t find_member(const std::vector<status::MemberRow>& members, const std::string& word) {
   std::vector<std::uint64_t> found;
   std::string names;
@@ -98,12 +99,12 @@ int run_history(const Line& line) {
   return finish(line, format_table({"TIME", "INDEX", "WHAT", "MEMBER", "ID", "REASON"}, rows));
 }
 
-// Removes one member after the other; each removal may use the whole time. An answer may be lost and a change may be
-// under way, so each step looks at the members again.
+// Removes the surplus members one at a time, with the full timeout for each removal. Each step fetches the member list
+// again, because a response may have been lost or a membership change may be in progress.
 int run_scale(const Line& line) {
   const std::uint32_t wanted = read_member_count(line, "--to");
   const client::Target target = connect(line);
-  client::Outcome obstacle;  // to the last removal
+  client::Outcome obstacle;  // The outcome of the last attempt to remove a member.
   std::size_t fewest = std::numeric_limits<std::size_t>::max();
   auto deadline = target.deadline();
   while (true) {
@@ -124,7 +125,8 @@ int run_scale(const Line& line) {
     if (members.size() < fewest) deadline = target.deadline();
     fewest = std::min(fewest, members.size());
 
-    // This usually passes: a member that was just promoted, or has just lost its leader, is well again in a moment.
+    // An obstacle to the removal is retried, because it is usually temporary. A member that was just promoted, or that
+    // just lost its leader, soon becomes healthy again.
     obstacle = {client::Fate::refused, "", step.obstacle};
     if (obstacle.problem.empty()) obstacle = call(target, removal_of(step.leaving->id), deadline);
     if (obstacle.is_done() && !print("removed " + step.leaving->name + " (" + count + " members before)\n"))
@@ -140,7 +142,7 @@ int run_scale(const Line& line) {
 int run_drain(const Line& line) {
   const client::Target target = connect(line);
   if (target.endpoints.size() > 1) return complain(CliExit::usage, "drain is for one member: name one endpoint");
-  // The server's own time limit is a little shorter, so that its answer arrives in time.
+  // Give the server a slightly shorter timeout than the client's, so that its response arrives before the deadline.
   const auto limit = std::max(target.timeout - std::chrono::milliseconds(500), std::chrono::milliseconds(1));
   const client::Request request{"/whitewater/drain?timeout_ms=" + std::to_string(limit.count()), "{}", true};
   (void)body_of_done(call_beside(target, request, target.deadline()));

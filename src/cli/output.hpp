@@ -1,4 +1,5 @@
-// What a command produces: text on stdout, one line on stderr, an exit code. Any thread.
+// Helpers that print a command's output to stdout, print its errors to stderr, and return its exit code. Any thread may
+// call them.
 #pragma once
 
 #include <string>
@@ -7,13 +8,14 @@
 
 namespace whitewater::cli {
 
-// Writes all of it to stdout. False when that failed; a closed pipe is not worth a message.
+// Writes `text` to stdout and flushes it. Returns false on failure. It prints no error, because the usual cause is a
+// closed pipe.
 [[nodiscard]] bool print(const std::string& text);
-// The last output of a command. Returns 0, or the command's exit code for a failure.
+// Prints the final output of a command. Returns 0, or the command's failure exit code if the output cannot be written.
 [[nodiscard]] int finish(const Line& line, const std::string& text);
-// One line to stderr; returns the exit code.
+// Prints `text` to stderr with the prefix "whitewater: ", and returns `exit`.
 int complain(int exit, const std::string& text);
-// Returns the exit code.
+// Prints a help text to stdout or a usage error to stderr, and returns the exit code.
 [[nodiscard]] int show(const CliText& text);
 
 }  // namespace whitewater::cli

@@ -20,13 +20,14 @@ std::string with_data_dir(std::string text, const Process& process) {
   return at == std::string::npos ? text : text.replace(at, member_data_dir.size(), process.data_dir());
 }
 
-// Newer versions of CLI11 would wrap the examples as a paragraph, so they are not given to it as a footer.
+// Appends the command's examples to `help`. They are not passed to CLI11 as a footer, because newer versions of CLI11
+// would re-wrap them as a paragraph.
 std::string with_examples(std::string help, const Command& command) {
   help.erase(help.find_last_not_of('\n') + 1);
   return help + (command.examples.empty() ? "" : "\n\n" + command.examples) + "\n";
 }
 
-// CLI11 writes into the values of the line.
+// Registers the command's flags with `app`. When `app` parses arguments, it writes the results into `line.values`.
 void declare_flags(CLI::App& app, Line& line) {
   for (const Flag& flag : line.command->flags) {
     FlagValue& value = line.values[flag.name];
@@ -48,7 +49,7 @@ bool looks_like_flag(const Line& line, std::string_view word) {
   const std::size_t dashes = std::min(word.find_first_not_of('-'), word.size());
   if (dashes == 0 || word.size() < 2) return false;
   if (line.is_etcdctl()) return true;
-  // These are values: -5, "- item", -----BEGIN.
+  // Words such as -5, "- item" and -----BEGIN start with a dash, but are values and not flags.
   const std::string_view next = word.substr(dashes, 1);
   return dashes <= 2 && next != " " && next != "!" && next != "\n" && (dashes == 2 || !base::is_digits(next));
 }
@@ -65,7 +66,8 @@ void take_flags(CLI::App& app, WordSpan arguments, Line& line) {
   for (const std::string& word : app.remaining()) line.words.push_back(word);
 }
 
-// Without the flag a backslash is part of the key, as in etcdctl.
+// Decodes escapes such as \x00 in key arguments if --escaped is given. Without that flag a backslash is a literal part
+// of the key, as in etcdctl.
 void read_escaped_keys(Line& line) {
   if (!line.values.contains("--escaped")) return;
   const Arguments& arguments = line.command->arguments;
@@ -111,7 +113,8 @@ std::string group_help(const CommandTable& table, const std::string& group, cons
   return text + "\nwhitewater " + group + " COMMAND --help shows an example.\n";
 }
 
-// For a line that names no command. `words` begins with what stands in the place of one.
+// Returns the error, or the help of a command group, for a command line that names no known command. `words` starts
+// with the word that was given as the command's name.
 CliText text_without_command(const CommandTable& table, WordSpan words, const Process& process) {
   const std::string& first = words.front();
   std::vector<const Command*> members;
@@ -165,7 +168,8 @@ Line parse_arguments(const Command& command, WordSpan behind, const Process& pro
   app.allow_extras();
   if (command.summary.empty()) app.set_help_flag();
   declare_flags(app, line);
-  // In two steps, so that a flag behind the name replaces one before it, which may come from a shell's alias.
+  // Parse the flags before and after the command's name separately. A flag after the name then overrides the same flag
+  // before it, which may come from a shell alias.
   const auto mark = std::ranges::find(behind, "--");
   take_flags(app, before, line);
   take_flags(app, {behind.begin(), mark}, line);

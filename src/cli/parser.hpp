@@ -1,5 +1,6 @@
-// The parser of all commands: finds the command in the table, takes its line apart by its row, and writes its help.
-// Pure: nothing is read or printed. What the values mean is checked by the command. Only parser.cpp includes CLI11.
+// The command line parser. It finds the command in the table, parses the arguments according to the command's
+// definition, and generates help texts. It does no I/O. Each command validates the values of its own arguments. Only
+// parser.cpp includes CLI11.
 #pragma once
 
 #include <span>
@@ -10,31 +11,32 @@
 
 namespace whitewater::cli {
 
-// Answered without running a command: help was asked for, or the line is wrong.
+// A text to print instead of running a command: either the help that the user asked for, or a usage error.
 struct CliText {
   bool is_error = false;
   std::string text;
-  int exit = CliExit::usage;  // of an error
+  int exit = CliExit::usage;  // The exit code if `is_error` is set.
 };
 
 struct CommandTable {
   Commands commands;
-  std::string overview;  // the text of `whitewater --help`
+  std::string overview;  // The text of `whitewater --help`.
 };
 
-// `arguments` without the program's name. The Line points into the table.
+// Parses a command line. `arguments` does not include the program's name. The returned Line points into `table`.
 [[nodiscard]] std::variant<Line, CliText> parse_line(const CommandTable& table, Words arguments,
                                                      const Process& process);
 
-// Where the command's name is. Flags may stand before it, as with etcdctl. Only those of the client have their value in
-// the next word.
+// Returns the index of the command's name in `arguments`. As in etcdctl, flags may precede the name. Of these, only the
+// shared client flags can take the next word as their value.
 [[nodiscard]] std::size_t name_position(const Words& arguments);
 
-// The line of one command: what stands `behind` its name, and the flags `before` it. Throws WrongLine.
+// Parses the arguments of `command`. `behind` holds the words after the command's name, and `before` holds the flags
+// before it. Throws WrongLine if they are invalid.
 [[nodiscard]] Line parse_arguments(const Command& command, std::span<const std::string> behind,
                                    const Process& process = {}, std::span<const std::string> before = {});
 [[nodiscard]] std::string help_of(const Command& command, const Process& process);
-// The message on stderr, and the exit code.
+// Converts a usage error of `command` into the message for stderr and the exit code.
 [[nodiscard]] CliText text_of(const WrongLine& wrong, const Command& command);
 
 }  // namespace whitewater::cli

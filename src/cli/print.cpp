@@ -17,7 +17,8 @@ struct Character {
   std::size_t columns;
 };
 
-// East Asian scripts and emoji take two columns of a terminal.
+// Returns the length in bytes and the display width of the first character of `text`. East Asian characters and emoji
+// occupy two terminal columns.
 Character first_character(std::string_view text) {
   static constexpr std::pair<std::uint32_t, std::uint32_t> wide[] = {
       {0x1100, 0x115F}, {0x2E80, 0xA4CF}, {0xAC00, 0xD7A3}, {0xF900, 0xFAFF}, {0xFF00, 0xFF60}, {0x1F300, 0x3FFFD}};
@@ -44,7 +45,7 @@ std::string joined(const std::vector<std::string>& cells) {
   return line + "\n";
 }
 
-// For a silent member: whether it counts for the quorum, and until when it is listed.
+// For an unreachable member, returns a text that says since when it has had no vote and when it will be removed.
 std::string standing_text(const status::MemberRow& member) {
   std::string text;
   if (member.without_vote_since != 0) text += "; without a vote since " + time_text(member.without_vote_since);

@@ -1,4 +1,4 @@
-// `whitewater quota`: limits on the keys of a prefix. Blocking; the calling thread.
+// `whitewater quota` manages limits on the number and size of the keys under a prefix. It blocks the calling thread.
 #include <algorithm>
 
 #include "base/utf8.hpp"
@@ -18,7 +18,7 @@ struct QuotaAnswer {
   std::vector<kv::QuotaUse> quotas;
 };
 
-// Without a change it only lists them.
+// Applies `change`, if there is one, and returns the list of all quotas.
 QuotaAnswer ask_for_quotas(const Line& line, const std::optional<kv::ChangeQuota>& change) {
   const client::Target target = connect(line);
   const client::Request request{.path = std::string(status::quotas_path),

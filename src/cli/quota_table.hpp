@@ -1,4 +1,4 @@
-// The limits by prefix as a table, for `quota` and `top`. Pure.
+// Formats the per-prefix quotas and their usage as a table, for the commands `quota` and `top`. Does no I/O.
 #pragma once
 
 #include <string>

@@ -35,7 +35,8 @@ void append_utf8(std::string& out, std::uint32_t point) {
   }
 }
 
-// Takes the escape behind a backslash off `rest`.
+// Decodes the escape sequence at the start of `rest`, whose backslash is already consumed. Removes the sequence from
+// `rest` and appends its bytes to `out`. Returns false if it is invalid.
 bool take_escape(std::string_view& rest, std::string& out) {
   if (rest.empty()) return false;
   const char kind = rest.front();

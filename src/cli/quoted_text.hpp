@@ -1,5 +1,5 @@
-// Texts in double quotes, as etcdctl writes and reads them: Go's notation with escapes such as \n, \x00 and \u00ad. Also
-// the words of a line of its text form. Pure.
+// Writes and parses double-quoted strings as etcdctl does, in Go's notation with escapes such as \t, \x00 and \u00ad.
+// Also splits a line of etcdctl's text input into words. Does no I/O.
 #pragma once
 
 #include <optional>
@@ -13,16 +13,18 @@ namespace whitewater::cli {
 
 struct Unquoted {
   std::string text;
-  std::size_t end = 0;  // of the quoted text in the line, behind its last quote
+  std::size_t end = 0;  // The position in the line just after the closing quote.
 };
-// Reads the quoted text that begins at `begin`. nullopt: there is none, or it has no end or a wrong escape.
+// Parses the double-quoted string that starts at position `begin` of `line`. Returns nullopt if no string starts there,
+// if it is not terminated, or if it has an invalid escape.
 [[nodiscard]] std::optional<Unquoted> unquote(std::string_view line, std::size_t begin);
 
-// A text with these escapes and without quotes, such as base::key_text makes. nullopt: an escape is wrong.
+// Decodes the Go-style escapes in an unquoted string, such as the output of base::key_text. Returns nullopt if an
+// escape is invalid.
 [[nodiscard]] std::optional<std::string> unescape(std::string_view text);
 
-// Words are divided by blanks. Double quotes keep blanks and have escapes, single quotes keep everything. nullopt: a quoted
-// text has no end.
+// Splits `line` into words at whitespace. A double-quoted word may contain spaces and escapes, and a single-quoted word
+// is taken literally. Returns nullopt if a quoted word is not terminated or has an invalid escape.
 [[nodiscard]] std::optional<std::vector<std::string>> split_words(std::string_view line);
 
 }  // namespace whitewater::cli

@@ -1,4 +1,5 @@
-// What the Helm chart runs around a loss of all volumes: start-empty and restore-once (docs/decisions/0010).
+// The commands `start-empty` and `restore-once`, which the Helm chart runs to handle the loss of all volumes
+// (docs/decisions/0010).
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -41,7 +42,8 @@ The pod's service account needs the verbs get on the ConfigMap NAME, and create 
 Example
   whitewater restore-once ww-restore -- snapshot restore /backup --into-members --if-needed)";
 
-// The member's phase after the call, or why there is none.
+// Sends `body` to the member's restore path. Returns the member's restore phase afterwards, or the Failure of the
+// request.
 std::variant<WaitPhase, Failure> call_for_phase(const client::Endpoint& member, std::string_view body) {
   const client::Request request{std::string(api::restore_path), std::string(body)};
   const auto answer = http_call(member, request, Clock::now() + start_empty_call_limit);
@@ -60,7 +62,8 @@ std::variant<WaitPhase, Failure> end_waiting(const client::Endpoint& member) {
   return Failure{CliExit::refused, describe(member) + " goes on waiting: it is of an earlier version"};
 }
 
-// All are asked before any is told, so that a refusal changes nothing.
+// Tells the members to stop waiting for a restore and to bootstrap an empty cluster. It checks all members before it
+// tells any of them, so that nothing is changed if one already has a cluster or restored data.
 int start_empty_now(const Line& line, const client::Target& target) {
   for (const client::Endpoint& member : target.endpoints) {
     const auto answer = call_for_phase(member, {});
@@ -78,7 +81,8 @@ int start_empty_now(const Line& line, const client::Target& target) {
   return finish(line, "These members wait for no restore any more. They found an empty cluster.\n");
 }
 
-// A member forgets the call when it restarts, so it is repeated until the cluster exists.
+// Tells the members to bootstrap an empty cluster, and repeats the request until the cluster exists, because a member
+// forgets the request when it restarts.
 int start_empty_until_founded(const Line& line, const client::Target& target) {
   for (std::string told;; std::this_thread::sleep_for(start_empty_interval)) {
     std::string obstacle;
@@ -99,7 +103,7 @@ int start_empty(const Line& line) {
   const client::Target target = connect(line);
   if (!line.has("--unless-backup")) return start_empty_now(line, target);
   for (const std::string& folder : line.value("--unless-backup").list) {
-    // A folder that cannot be read is not known to be empty.
+    // A missing folder is an error, because it does not prove that there is no backup.
     if (!std::filesystem::is_directory(folder)) throw Failure{CliExit::usage, folder + " is no folder"};
     if (backup::Catalog(backup::Directory(folder).list()).files().empty()) continue;
     return finish(line, folder + " holds a backup. Members without a cluster wait for a restore.\n");
@@ -108,8 +112,9 @@ int start_empty(const Line& line) {
   return start_empty_until_founded(line, target);
 }
 
-// The cluster that a restore has made after the state that `restore` asks for. The values may be left from that one.
-// One with a lower revision than its predecessor was not restored: it began empty.
+// Returns the newest cluster in the backup folder if an earlier restore created it after the state that `restore` asks
+// for. In that case the chart's restore values may be left over from the earlier restore. A cluster that starts at a
+// lower revision than its predecessor reached was bootstrapped empty, not restored, and does not count.
 std::optional<base::ClusterId> restored_since(const Line& restore) {
   if (!std::filesystem::is_directory(restore.words[0])) return std::nullopt;
   const backup::Catalog catalog(backup::Directory(restore.words[0]).list());
@@ -124,7 +129,8 @@ std::optional<base::ClusterId> restored_since(const Line& restore) {
   return is_earlier || restore.is_on("--keep-revisions") ? std::optional(clusters.back()) : std::nullopt;
 }
 
-// Empty: nothing speaks against it.
+// Returns why the chart's restore values seem to be left over from an earlier restore, or an empty string if the
+// restore may proceed.
 std::string why_left_over(const Line& line, const Line& restore, const std::string& done) {
   if (!done.empty()) {
     return "the values restore.* have been set since an earlier restore (" + done +
@@ -157,7 +163,7 @@ int restore_once(const Line& line) {
     return code;
   }
   if (!done.empty()) return CliExit::ok;
-  // The members have their cluster, so the Job has not failed.
+  // If the restore cannot be recorded, only warn. The members have their cluster, so the Kubernetes Job must not fail.
   if (const auto problem = record_restore(line.words[0], asked)) {
     complain(CliExit::ok,
              "remove the values restore.* now: nothing keeps them from deciding a later restore, because " +

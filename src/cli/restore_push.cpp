@@ -14,15 +14,17 @@ namespace {
 
 using RestorePhase = api::RestoreState::Phase;
 
-// Every member takes a body of this size, whatever its max_request_bytes.
+// The size of the chunks in which restored data is sent. Every member accepts a request body of this size, regardless
+// of its max_request_bytes.
 constexpr std::size_t restore_piece_bytes = 512UL << 10;
 constexpr auto restore_state_limit = std::chrono::seconds(3);
 constexpr auto restore_piece_limit = std::chrono::seconds(60);
 constexpr auto restore_ask_interval = std::chrono::milliseconds(250);
-// A member reads its new store before it answers again.
+// How long to wait for a member after the last chunk was sent. The member reads its new store before it answers again.
 constexpr auto reopening_limit = std::chrono::minutes(5);
 
-// The member's state, or why it does not answer. Throws its refusal.
+// Sends `request` and returns the member's restore state, or an error message if the member does not answer. Throws
+// base::FatalError if the member refuses the request.
 std::variant<api::RestoreState, std::string> call_restore(const client::Endpoint& endpoint,
                                                           const client::Request& request, std::chrono::seconds limit) {
   const auto answer = http_call(endpoint, request, Clock::now() + limit);
@@ -39,7 +41,8 @@ std::variant<api::RestoreState, std::string> ask_restore_state(const client::End
   return call_restore(endpoint, {std::string(api::restore_path), ""}, restore_state_limit);
 }
 
-// An earlier version reports the words behind the origin too (backup/restore.hpp).
+// Returns whether the member has the restored data whose hash is `origin`. This is a prefix match, because an earlier
+// version also reports the words that follow the hash (backup/restore.hpp).
 bool holds(const api::RestoreState& state, const std::string& origin) { return state.origin.starts_with(origin); }
 
 void send_piece(const std::vector<client::Endpoint>& members, std::uint64_t offset, std::string piece) {
@@ -80,7 +83,8 @@ std::optional<std::string> find_member_with_cluster(const client::Target& client
       const auto* state = std::get_if<api::RestoreState>(&answer);
       if (state != nullptr && state->phase == RestorePhase::member) return describe(endpoint);
       if (state == nullptr) obstacle = std::get<std::string>(answer);
-      // In Kubernetes its pod may be about to be replaced by one that does.
+      // Keep waiting for a member that does not await a restore. In Kubernetes, its pod may be about to be replaced by
+      // one that was started with --await-restore.
       if (state != nullptr && state->phase == RestorePhase::not_waiting)
         obstacle = describe(endpoint) + " was not started with --await-restore";
     }

@@ -1,6 +1,6 @@
-// `snapshot restore --into-members`: sends restored data to members that wait for it (server/restore_inbox.hpp). Blocks
-// the calling thread. A failure leaves as base::FatalError: network for a member that does not answer, corrupt for a
-// refusal.
+// `snapshot restore --into-members` sends restored data to members that are waiting for it (server/restore_inbox.hpp).
+// The functions block the calling thread. They throw base::FatalError, with the code `network` if a member does not
+// answer and `corrupt` if a member refuses the request.
 #pragma once
 
 #include <optional>
@@ -11,12 +11,14 @@
 
 namespace whitewater::cli {
 
-// Waits until every endpoint answers, or until one belongs to a cluster already: then it returns that one.
+// Waits until every endpoint is ready to receive restored data, and then returns nullopt. If an endpoint already
+// belongs to a cluster, returns its address instead.
 [[nodiscard]] std::optional<std::string> find_member_with_cluster(const client::Target& client);
 
-// Returns when every endpoint holds the data.
+// Sends the restored data to the endpoints, and returns once all of them have it.
 void push_restore(const client::Target& client, const backup::Restore& restore);
-// After that. Zero if the member has a cluster, was told no number, or is of an earlier version.
+// Returns the number of initial members that `member` waits for. Call it after push_restore(). Returns 0 if the member
+// already has a cluster, was not given a number, or runs an earlier version.
 [[nodiscard]] std::uint64_t founders_awaited_by(const client::Endpoint& member);
 
 }  // namespace whitewater::cli

@@ -15,11 +15,12 @@ namespace {
 constexpr std::size_t account_file_bytes_max = 64UL << 10;
 constexpr std::uint16_t api_port_default = 443;
 constexpr auto api_call_limit = std::chrono::seconds(10);
-// The Role may be younger than the pod, and an API server may be restarting.
+// Creating the ConfigMap is retried, because the RBAC Role may be created after the pod, or an API server may be
+// restarting.
 constexpr int record_tries_max = 5;
 constexpr auto record_retry_pause = std::chrono::seconds(2);
 
-// Throws Failure.
+// Sends a request to the Kubernetes API and returns the response. Throws Failure on any error except AlreadyExists.
 boost::json::object call_api(const client::Endpoint& api, const client::Request& request) {
   const auto answer = http_call(api, request, Clock::now() + api_call_limit);
   if (const auto* problem = std::get_if<client::HttpProblem>(&answer))
@@ -50,7 +51,7 @@ std::string encode_restore_record(const std::string& owner, const boost::json::o
 }  // namespace
 
 std::optional<std::string> record_restore(const std::string& owner, const std::string& restore) {
-  // Of a member's options only the way to the API counts, so that the others need not be complete.
+  // Only the options for reaching the Kubernetes API are used, so the other member options need not be complete.
   const options::Options options = load_options(options::gather_option_inputs({"--bootstrap-single=true"})).options;
   const auto read = [&](const char* name) {
     const std::string text = runtime::read_whole(options.kubernetes_folder + "/" + name, account_file_bytes_max);

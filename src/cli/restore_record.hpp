@@ -1,6 +1,6 @@
-// The record that the chart's values restore.* have been used: a ConfigMap in the pod's namespace. It outlasts the
-// members' volumes and the Job. Its owner is a ConfigMap that the chart renders while the values are set, so Kubernetes
-// deletes it when they are removed. Blocks the calling thread.
+// Records that the Helm chart's `restore.*` values have been used. The record is a ConfigMap in the pod's namespace, so
+// it outlives the members' volumes and the Job. Its owner is another ConfigMap, which the chart renders only while the
+// values are set, so Kubernetes deletes the record when the values are removed. This code blocks the calling thread.
 #pragma once
 
 #include <optional>
@@ -10,7 +10,8 @@ namespace whitewater::cli {
 
 [[nodiscard]] inline std::string restore_record_name(const std::string& owner) { return owner + "-done"; }
 
-// `restore` says what was asked for. Returns why the record could not be made. One that exists stays as it is.
+// Creates the ConfigMap that records a restore, unless it already exists. `owner` names the owning ConfigMap, and
+// `restore` describes the restore that was requested. Returns an error message on failure.
 [[nodiscard]] std::optional<std::string> record_restore(const std::string& owner, const std::string& restore);
 
 }  // namespace whitewater::cli

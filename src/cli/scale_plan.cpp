@@ -12,11 +12,13 @@ namespace {
 
 struct Ordinals {
   std::uint32_t first = 0;
-  bool are_of_one_set = true;  // false: the numbers are those of machines, and do not tell who is to stay
+  // Whether the numbers in the members' names are ordinals of one StatefulSet. If not, they are machine numbers, which
+  // do not say which members should stay.
+  bool are_of_one_set = true;
 };
 
-// The first ordinal as the StatefulSet states it, else the lowest one among the members. A member that is away for a
-// moment is still listed, so it counts.
+// Returns the first ordinal of the StatefulSet if a member reports it, and otherwise the lowest ordinal in the members'
+// names. A temporarily unreachable member is still in the list, so it is included.
 Ordinals ordinals_of(const std::vector<status::MemberRow>& members) {
   std::set<std::uint32_t> found;
   std::set<std::string_view> stems;

@@ -1,5 +1,5 @@
-// Decides which member `whitewater scale --to N` removes next. A StatefulSet keeps the N lowest ordinals, counted from
-// its first one (spec.ordinals.start), so these members stay. Pure; does not ask anybody.
+// Decides which member `whitewater scale --to N` removes next, without I/O. A StatefulSet keeps the N lowest ordinals,
+// counted from spec.ordinals.start, so the members with these ordinals stay.
 #pragma once
 
 #include <cstdint>
@@ -11,14 +11,15 @@
 namespace whitewater::cli {
 
 struct ScaleStep {
-  const status::MemberRow* leaving = nullptr;  // one of the members that were passed; null: none has to go
-  std::string obstacle;                        // why none is removed now, although one has to go; it may pass by itself
-  std::string refusal;                         // why it is unknown which one has to go
-  std::uint32_t end = 0;                       // the first ordinal that does not stay
+  // The member to remove next, or null if none has to be removed. It points into the list given to next_scale_step().
+  const status::MemberRow* leaving = nullptr;
+  std::string obstacle;   // Why `leaving` cannot be removed right now. The cause may be temporary.
+  std::string refusal;    // An error message if it cannot be determined which member to remove.
+  std::uint32_t end = 0;  // The first ordinal after those of the members that stay.
 };
 
-// `count`: how many members stay, at least 1. The highest ordinal goes first. None goes while a member that stays is
-// unhealthy, because the next step could cost the majority.
+// Returns the next step of scaling down to `count` members, where `count` is at least 1. The highest ordinal is removed
+// first. No member is removed while a remaining member is unhealthy, because the removal could cost the quorum.
 [[nodiscard]] ScaleStep next_scale_step(const std::vector<status::MemberRow>& members, std::uint32_t count);
 
 }  // namespace whitewater::cli

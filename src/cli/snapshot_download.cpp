@@ -12,12 +12,12 @@
 namespace whitewater::cli {
 namespace {
 
-// A member reads its whole store once before it sends the first byte.
+// The extra timeout for the first chunk of a snapshot. A member reads its entire store before it sends the first byte.
 constexpr auto first_blob_limit = std::chrono::minutes(5);
 
 struct DownloadProblem {
   std::string text;
-  bool is_refusal = false;  // every member would say the same
+  bool is_refusal = false;  // Whether the error is final, because every other member would refuse the request too.
   bool has_no_leader = false;
 };
 

@@ -1,5 +1,6 @@
-// Fetches a snapshot from a member or from an etcd, over the JSON gateway, and checks its SHA-256 on the way. Blocks the
-// calling thread. A failure leaves as base::FatalError: network where no endpoint has served it, corrupt for a refusal.
+// Downloads a snapshot from a member or from etcd over the JSON gateway, and verifies its SHA-256 while receiving it.
+// It blocks the calling thread. It throws base::FatalError, with the code `network` if no endpoint served the snapshot
+// and `corrupt` if the request was refused.
 #pragma once
 
 #include <functional>
@@ -11,7 +12,7 @@
 namespace whitewater::cli {
 
 struct SnapshotSink {
-  // Before the bytes of each attempt. False: it cannot begin again.
+  // Called before each download attempt. Returns false if the sink cannot start over, which ends the attempts.
   std::function<bool()> begin;
   std::function<void(std::string_view)> take;
 };
@@ -19,16 +20,17 @@ struct SnapshotSink {
 struct Downloaded {
   std::string endpoint;
   std::uint64_t size_bytes = 0;
-  backup::Time time;  // the snapshot holds nothing later
+  backup::Time time;  // The snapshot contains no change that was made after this time.
   base::ClusterId cluster;
-  kv::Revision revision = 0;  // zero from an etcd, which does not say
+  kv::Revision revision = 0;  // The snapshot's revision. It is 0 for etcd, which does not report it.
   bool had_leader = true;
 };
 
-// A member without a leader may lack the latest writes. `preferred`: it is asked when no other has served.
+// Whether the snapshot must come from a member that has a leader, since a member without one may lack the latest
+// writes. With `preferred`, a member without a leader is used if no other member serves the snapshot.
 enum class Leader : std::uint8_t { required, preferred };
 
-// Tries one endpoint after the other.
+// Downloads a snapshot into `sink`. Tries the endpoints in order until one of them succeeds.
 [[nodiscard]] Downloaded download_snapshot(const client::Target& client, Leader leader, const SnapshotSink& sink,
                                            const backup::Progress& progress);
 

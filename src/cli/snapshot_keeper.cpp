@@ -12,7 +12,7 @@ namespace {
 
 constexpr auto job_retry_pause = std::chrono::seconds(5);
 constexpr auto expiry_interval = std::chrono::minutes(1);
-// Only reading finds the damage that a disk does by itself.
+// The backup is read back at least this often, because only reading detects silent corruption on the disk.
 constexpr auto verify_interval_max = std::chrono::hours(1);
 constexpr int verifications_between_fulls_min = 4;
 
@@ -48,7 +48,7 @@ Clock::time_point SnapshotKeeper::next_verification() const {
                                                             command_.full_every / verifications_between_fulls_min);
 }
 
-// On the second thread.
+// Downloads a full snapshot into a temporary file and verifies it. Runs on the background thread.
 SnapshotKeeper::Taken SnapshotKeeper::take_snapshot() const {
   std::unique_ptr<backup::OutputFile> part;
   const auto begin = [&] {
@@ -67,12 +67,14 @@ SnapshotKeeper::Taken SnapshotKeeper::take_snapshot() const {
 void SnapshotKeeper::finish_taking() {
   try {
     const Taken taken = taking_.get();
-    // The file may lie in a folder that has been replaced since.
+    // Discard the snapshot if the backup folder was reopened during the download, because the file may be in a folder
+    // that has since been replaced.
     if (!is_folder_same_) return;
     folder_.add_full(*taken.part, taken.full);
     log_backup(base::LogLevel::info,
                fmt::format("saved and verified {} ({})", taken.full.name(), describe_size(taken.part->size_bytes())));
-    // A gap may have come meanwhile, or a member without a leader may have served an older state.
+    // The snapshot makes the backup restorable only if the gapless increments start at or before it. A gap may have
+    // occurred during the download, or a member without a leader may have served an older state.
     if (!taken.full.at.covers(unbroken_from_)) {
       if (is_chain_same_) retry_at_ = Clock::now() + job_retry_pause;
       return;
@@ -110,7 +112,7 @@ void SnapshotKeeper::finish_verifying() {
   if (!is_restorable_ || was_restorable) return;
   unbroken_from_ = verified_->at;
   log_backup(base::LogLevel::info, "verified " + verified_->name() + " and the changes after it");
-  // A snapshot from the future is of unknown age.
+  // If the snapshot's timestamp is in the future, its age is unknown, so a new snapshot is due.
   const auto age = time_of_day() - verified_->time;
   const bool is_due = !verdict.problems.empty() || age < std::chrono::seconds(0) || age >= command_.full_every;
   full_due_at_ = is_due ? Clock::time_point() : Clock::now() + (command_.full_every - age);
@@ -121,7 +123,8 @@ void SnapshotKeeper::expire(const backup::Cursor& cursor) {
   if (is_pressed) may_make_room_ = false;
   if (!verified_) return;
   expire_at_ = Clock::now() + expiry_interval;
-  // A right clock keeps at least as many. On a full volume the clock is believed, so that the backup goes on.
+  // Keep at least as many full snapshots as a correct clock would keep, in case the clock is wrong. If the volume is
+  // full, trust the clock instead, so that the backup can continue.
   const auto fulls_min = is_pressed ? 1 : static_cast<std::size_t>(command_.keep / command_.full_every) + 1;
   const std::size_t deleted =
       folder_.delete_expired({*verified_, cursor.cluster, time_of_day(), command_.keep, fulls_min});

@@ -1,7 +1,7 @@
-// SnapshotKeeper: sees to it that the folder of a continuous backup can be restored and does not grow. It takes the full
-// snapshots, reads the folder back, and deletes what has expired. The reading is done by a second thread, one job at a
-// time, so that the increments never wait for it. Called on the backup's thread; it schedules by the clock that never
-// jumps.
+// SnapshotKeeper keeps the folder of a continuous backup restorable and limits its growth. It takes the full snapshots,
+// verifies the folder by reading it back, and deletes expired files. Downloads and verifications run on a second
+// thread, one job at a time, so that they never delay the incremental backup. The methods are called on the backup's
+// thread, and jobs are scheduled by the monotonic clock.
 #pragma once
 
 #include <future>
@@ -16,26 +16,30 @@
 
 namespace whitewater::cli {
 
-// A line of the backup's log, on standard error.
+// Writes one log line of the continuous backup to standard error, with a timestamp and the level.
 void log_backup(base::LogLevel level, const std::string& text);
 
 class SnapshotKeeper {
  public:
-  // Both outlive it. Destroying it waits for the job, which ends with work_stop().
+  // `command` and `folder` must outlive this object. The destructor waits for the background job, which can be
+  // cancelled through work_stop().
   SnapshotKeeper(const BackupCommand& command, backup::BackupFolder& folder) : command_(command), folder_(folder) {}
 
-  // A verified snapshot and the increments lead to the backup's cursor.
+  // Returns whether the folder has a verified full snapshot and all increments from there up to the backup's cursor.
   [[nodiscard]] bool is_restorable() const { return is_restorable_; }
   [[nodiscard]] bool is_busy() const { return taking_.valid() || verifying_.valid(); }
-  // Retention has not done all that it can since a write has failed.
+  // Returns whether deleting expired files may still free disk space. It is false once a cleanup after a failed write
+  // has found nothing to delete.
   [[nodiscard]] bool may_make_room() const { return may_make_room_; }
 
-  // Nothing is known of the folder but that its increments end there.
+  // Discards all verification results after the folder was reopened. `end` is the position where its increments end.
   void on_reopened(const backup::Cursor& end);
-  // The increments begin anew there; all zero: they have ended in a gap.
+  // Notes that a new unbroken chain of increments starts at `from`. An all-zero cursor means that the old chain ended
+  // in a gap and the new one has not started yet.
   void on_new_chain(const backup::Cursor& from);
   void on_write_failed() { is_short_of_room_ = true; }
-  // Call it often. Throws what the folder throws, and with --once every failure of a snapshot.
+  // Collects the result of a finished job, deletes expired files, and starts the next job that is due. Call it often.
+  // It passes on the folder's exceptions, and with --once it also throws if taking a snapshot fails.
   void tend(const backup::Cursor& cursor);
 
  private:
@@ -52,10 +56,10 @@ class SnapshotKeeper {
 
   const BackupCommand& command_;
   backup::BackupFolder& folder_;
-  std::optional<backup::BackupFile> verified_;  // the newest snapshot that was read back whole
-  backup::Cursor unbroken_from_;                // the increments have no gap from here on
+  std::optional<backup::BackupFile> verified_;  // The newest full snapshot that was read back and found intact.
+  backup::Cursor unbroken_from_;                // The position from which the increments have no gap.
   bool is_restorable_ = false;
-  bool is_folder_same_ = false;  // as when the job began
+  bool is_folder_same_ = false;  // True if the folder has not been reopened since the current job started.
   bool is_chain_same_ = false;
   bool is_short_of_room_ = false;
   bool may_make_room_ = true;

@@ -81,7 +81,8 @@ RestoreSource open_source(const BackupCommand& command, const backup::Progress& 
   return source;
 }
 
-// False: they have one, and that is all right.
+// Returns true if the members are waiting for restored data. If one of them already belongs to a cluster, returns false
+// with --if-needed and throws without it.
 bool do_members_need_data(const BackupCommand& command) {
   const auto member = find_member_with_cluster(command.client);
   if (!member) return true;
@@ -93,8 +94,8 @@ bool do_members_need_data(const BackupCommand& command) {
   return false;
 }
 
-// A service's user cannot open what root has restored into its directory. Root does not hand the files over by itself:
-// that user could swap one for a link meanwhile.
+// Returns advice to run chown if root restored into another user's directory, because that user cannot open root's
+// files. The command does not change the owner itself, since the user could replace a file with a link in the meantime.
 std::string step_for_owner(const std::string& data_dir) {
   struct stat directory{};
   if (::geteuid() != 0 || ::stat(data_dir.c_str(), &directory) != 0 || directory.st_uid == 0) return {};
@@ -102,7 +103,8 @@ std::string step_for_owner(const std::string& data_dir) {
                      directory.st_gid, data_dir);
 }
 
-// The other founders may get the data by another call.
+// Returns the message that says whether the members can bootstrap the cluster now. Having reached only some initial
+// members is not an error, because a separate restore may supply the others.
 std::string step_for_members(const client::Target& client) {
   const std::uint64_t founders = founders_awaited_by(client.endpoints.front());
   if (founders <= client.endpoints.size()) return "The members found their cluster now.";

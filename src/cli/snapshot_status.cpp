@@ -54,7 +54,7 @@ void show_file(const BackupCommand& command) {
   file.check_no_corrupt_alarm();
 }
 
-// Empty: it is whole.
+// Returns a description of the damage in the snapshot `full`, or an empty string if the snapshot is intact.
 std::string damage_of(const backup::Directory& folder, const backup::BackupFile& full, ProgressLine& line) {
   try {
     (void)open_full(folder, full, line.callback());
@@ -64,7 +64,8 @@ std::string damage_of(const backup::Directory& folder, const backup::BackupFile&
   }
 }
 
-// By the code of the restore itself, so that the two never disagree.
+// Throws if the newest state in the backup folder cannot be restored. It runs the real restore code, so that `snapshot
+// status` and `snapshot restore` never disagree.
 void check_newest_state(const backup::Directory& folder, const backup::Catalog& catalog) {
   ProgressLine line;
   backup::Choice choice;
@@ -83,7 +84,8 @@ void check_newest_state(const backup::Directory& folder, const backup::Catalog& 
 void show_folder(const BackupCommand& command) {
   const backup::Directory folder(command.path);
   const backup::Catalog catalog(folder.list());
-  if (catalog.all_clusters().empty()) (void)choose_state(folder, catalog, {}, {});  // refuses
+  // If the folder contains no backup, let choose_state() throw the same error as it would for a restore.
+  if (catalog.all_clusters().empty()) (void)choose_state(folder, catalog, {}, {});
   ProgressLine line;
   boost::json::array json;
   std::string text;

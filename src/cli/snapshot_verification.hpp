@@ -1,5 +1,5 @@
-// Reads a backup back from the disk as a restore would. Blocks the calling thread for as long as that takes, and writes
-// nothing, so it runs beside the thread that appends to the folder.
+// Verifies a backup by reading it from the disk as a restore would. The functions block the calling thread. They write
+// nothing, so they can run concurrently with the thread that appends to the backup folder.
 #pragma once
 
 #include <optional>
@@ -11,17 +11,20 @@
 
 namespace whitewater::cli {
 
-// Returns the state that the file holds. Throws base::FatalError.
+// Reads the entire snapshot file, and returns the position in the cluster's history at which it was taken. Throws
+// base::FatalError if the file is damaged or unreadable.
 [[nodiscard]] backup::Cursor verify_snapshot(const std::string& path, base::ClusterId cluster,
                                              const backup::Progress& progress);
 
 struct FolderVerdict {
-  // The newest snapshot that is whole: of the cluster that `end` names, else of the newest one that has any.
+  // The newest intact snapshot of the cluster that is being backed up. If that cluster has no snapshots, it is taken
+  // from the newest cluster that has some.
   std::optional<backup::BackupFile> whole;
   bool leads_to_end = false;
   std::vector<std::string> problems;
 };
-// `end` is where the increments had got when the folder was listed.
+// Finds the newest intact snapshot, and checks that the increments after it reach `end`. `end` is the backup's position
+// at the time when `catalog` was listed.
 [[nodiscard]] FolderVerdict verify_folder(const backup::Directory& folder, const backup::Catalog& catalog,
                                           backup::Cursor end, const backup::Progress& progress);
 

@@ -1,4 +1,5 @@
-// `whitewater standby`: a cluster that follows a source, and takes over from it. Blocking; the calling thread.
+// The `whitewater standby` commands. They control a standby cluster, which replicates a source cluster and can take
+// over from it. They block the calling thread.
 #include <fmt/format.h>
 
 #include <random>
@@ -19,9 +20,9 @@ using OrderAction = status::StandbyOrder::Action;
 
 constexpr auto check_poll_interval = 100ms;
 constexpr auto promotion_poll_interval = 20ms;
-// For an election, and for a member that restarts.
+// How long the commands keep retrying. It is long enough for a leader election or the restart of a member.
 constexpr auto standby_patience = 30s;
-// An order that its leader has not carried out by then is void.
+// A promotion request expires if the standby's leader has not acted on it within this time.
 constexpr auto order_lifetime = 12s;
 constexpr const char* see_status =
     "It goes on, or is undone, without this command; `whitewater standby status` shows which.";
@@ -39,7 +40,9 @@ status::StandbyReport report_in(const std::string& body) {
   return std::move(*report);
 }
 
-// For an order that may be repeated, once the cluster has answered before.
+// Sends `order`, retries it for up to standby_patience, and returns the response body. Use it only for requests that
+// are safe to retry, and only after the cluster has answered once. If `has_ordered` says that a promotion was already
+// requested, a failure is reported as an unknown outcome.
 std::string insist(const Line& line, const client::Target& target, const status::StandbyOrder& order,
                    bool has_ordered) {
   for (const auto give_up = Clock::now() + standby_patience;; std::this_thread::sleep_for(check_poll_interval)) {
@@ -58,7 +61,8 @@ int run_standby_status(const Line& line) {
       body_of(line, with_hint_for_earlier(client::call(target, {.path = path, .path_beside = path}, target.deadline()),
                                           "standby", "1.4.0"));
   status::StandbyReport report = report_in(body);
-  // Only an administrator is told the keys of the source's clients, and only by a member that has a leader.
+  // Send a second request to get the key names that the source's clients use. A member reveals them only to an
+  // administrator, and only while it has a leader, so a failure is ignored.
   if (report.leader && !(report.leader->other_clients.empty() && report.leader->caveats.empty())) {
     if (client::Outcome named = send_order(target, {.names_keys = true}); named.is_done()) {
       body = body_of(line, std::move(named));
@@ -80,7 +84,8 @@ int run_standby_forward(const Line& line) {
 
 std::uint64_t new_ticket() { return std::uint64_t{std::random_device()()} + 1; }
 
-// Returns the answer of a check that has ended.
+// Polls the standby's check of its source and shows the progress. Returns the response body once the check has
+// finished.
 std::string await_check(const Line& line, const client::Target& target, const status::StandbyOrder& order) {
   ProgressLine progress;
   for (;; std::this_thread::sleep_for(check_poll_interval)) {
@@ -98,7 +103,8 @@ std::string await_check(const Line& line, const client::Target& target, const st
   }
 }
 
-// The keys have been compared, so a check that is refused is only told.
+// Compares the source's members and limits, and adds the findings to `all`. The keys have already been compared, so a
+// failure of this check only adds a note and does not fail the command.
 void add_audit(const Line& line, const client::Target& target, status::ComparedPage& all) {
   const status::StandbyOrder order{.action = OrderAction::check,
                                    .ticket = new_ticket(),
@@ -139,7 +145,7 @@ int run_standby_verify(const Line& line) {
   return exit == CliExit::ok && (all.difference_count > 0 || !all.obstacles.empty()) ? CliExit::not_found : exit;
 }
 
-// Returns its answer.
+// Runs the check that precedes a promotion, and returns its response body. Throws Failure if the check does not pass.
 std::string pass_check(const Line& line, const client::Target& target, const status::StandbyOrder& order) {
   complain(CliExit::ok, "looking for clients that still use the source; this takes a few seconds");
   std::string body = await_check(line, target, order);
@@ -148,7 +154,8 @@ std::string pass_check(const Line& line, const client::Target& target, const sta
   return body;
 }
 
-// `attempts`: of the cluster before the order. Returns the report of a cluster that is promoted.
+// Polls until the standby is promoted, and returns its report. Throws Failure if the promotion does not start, is
+// rolled back or takes too long. `attempts` is the cluster's count of promotion attempts before this one.
 std::string await_promotion(const Line& line, const client::Target& target, std::uint64_t attempts) {
   for (const auto began = Clock::now();; std::this_thread::sleep_for(promotion_poll_interval)) {
     const auto asked_at = Clock::now();

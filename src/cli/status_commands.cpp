@@ -1,5 +1,5 @@
-// The commands that show how a cluster is: members, status, doctor and alarm. They judge nothing: the members do
-// (status/doctor.hpp).
+// The commands that show the state of a cluster: `members`, `status`, `doctor` and `alarm`. They only print what the
+// members report; the diagnosis is made by the members (status/doctor.hpp).
 #include <algorithm>
 
 #include "base/ids.hpp"
@@ -117,7 +117,7 @@ etcdserverpb::AlarmResponse ask_alarms(const Line& line, const client::Target& t
 
 int run_alarm_list(const Line& line) { return show_alarms(line, ask_alarms(line, connect(line))); }
 
-// The API disarms one alarm at a time.
+// Lists the alarms and sends one request for each, because the API disarms only one alarm at a time.
 int run_alarm_disarm(const Line& line) {
   const client::Target target = connect(line);
   const auto deadline = target.deadline();
@@ -134,7 +134,7 @@ int run_alarm_disarm(const Line& line) {
                                 " is whole again: `whitewater doctor` has the next step");
     }
   }
-  if (line.output == Output::etcd_json) list.clear_header();  // as etcdctl does
+  if (line.output == Output::etcd_json) list.clear_header();  // etcdctl prints no header for this command.
   return show_alarms(line, list);
 }
 

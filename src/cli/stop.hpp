@@ -1,5 +1,5 @@
-// How a command that runs for long is told to stop: by another thread, or by SIGINT and SIGTERM, so that it can give
-// back what it holds and leaves nothing half-done.
+// Lets another thread, SIGINT or SIGTERM ask a long-running command to stop. The command can then release what it holds
+// and avoid leaving work half done.
 #pragma once
 
 #include <atomic>
@@ -15,16 +15,17 @@ struct Stop {
   client::Wakeup wakeup;
   std::atomic<bool> is_wanted = false;
 
-  // From any thread, and from a signal handler.
+  // Requests the stop and wakes the waiting thread. Safe to call from any thread and from a signal handler.
   void request();
-  // Until the wakeup is notified, or the time is over.
+  // Blocks until `wakeup` is notified or `time` has elapsed.
   void wait(std::chrono::nanoseconds time) const;
 };
 
-// While it lives, SIGINT and SIGTERM request the stop. There is one at a time.
+// While this object exists, SIGINT and SIGTERM call request() on the given Stop. Only one instance may exist at a time.
 class SignalStop {
  public:
-  enum class Second : std::uint8_t { is_ignored, ends_process };  // what a second signal does
+  // What happens when a second signal arrives.
+  enum class Second : std::uint8_t { is_ignored, ends_process };
   SignalStop(Stop& stop, Second second);
   ~SignalStop();
   SignalStop(const SignalStop&) = delete;

@@ -1,4 +1,5 @@
-// `whitewater top`: asks a member who uses the cluster, once or again and again. Blocking; the calling thread.
+// `whitewater top` fetches usage statistics by prefix and by client from a member, once or periodically. It blocks the
+// calling thread.
 #include <fmt/format.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -50,7 +51,8 @@ status::Top top_in(const std::string& body) {
   return std::move(*top);
 }
 
-// A member that is damaged or has not caught up answers without prefixes. Its answer counts only if no later endpoint has them.
+// Fetches the `top` report. A member that is damaged or has not caught up omits the prefix statistics, so its response
+// is used only if no later endpoint provides them.
 client::Outcome ask_for_top(const Line& line, const client::Target& target, std::uint64_t rows) {
   const std::string path = top_target(line.words.empty() ? std::string() : line.words.front(), rows);
   const client::Request request{.path = path, .path_beside = path};
@@ -66,7 +68,7 @@ client::Outcome ask_for_top(const Line& line, const client::Target& target, std:
   return first;
 }
 
-// From the upper left corner. Long lines are cut at the edge, and what does not fit below is left out.
+// Draws `text` from the terminal's upper left corner. Long lines are truncated, and lines below the screen are omitted.
 bool paint(std::string_view text, Screen size) {
   std::string screen = "\x1b[?7l\x1b[H";
   for (std::size_t left = size.lines; left > 1 && !text.empty(); --left) {
@@ -77,13 +79,14 @@ bool paint(std::string_view text, Screen size) {
   return print(screen + "\x1b[J\x1b[?7h");
 }
 
-// A member that stops answering does not end it: that is when an operator watches. The last screen stays on the terminal.
+// Refreshes the `top` screen until Ctrl-C, and leaves the last screen on the terminal. It keeps running if the member
+// stops answering, because that is when an operator needs it most.
 int watch_top(const Line& line, const client::Target& target, std::string body) {
   const SignalStop signals(work_stop(), SignalStop::Second::ends_process);
   std::time_t answered_at = std::time(nullptr);
   std::string problem;
   if (!print(std::string(screen_size().lines, '\n')))
-    return CliExit::failure;  // what the terminal shows scrolls up, and is not lost
+    return CliExit::failure;  // The newlines scroll the terminal's content up, so that it is not overwritten.
   while (true) {
     const status::Top top = top_in(body);
     const std::string head = problem.empty()

@@ -18,7 +18,7 @@ namespace {
 
 std::string bytes_cell(std::int64_t bytes) { return describe_bytes(static_cast<std::uint64_t>(bytes)); }
 
-// Rates are shown for a second, and as a question mark if they are not known.
+// Formats a per-minute rate as a per-second rate. Returns "?" if the rate is unknown.
 std::string rate_cell(std::optional<double> per_minute) {
   if (!per_minute) return "?";
   const double rate = *per_minute / 60;
@@ -33,7 +33,7 @@ std::string byte_rate_cell(std::optional<double> per_minute) {
 
 using Ranking = std::vector<status::Top::Prefix>;
 
-// Whether longer prefixes of the ranking make up half of this one.
+// Returns whether longer prefixes in `ranking` that lie under `row` account for more than half of its score.
 bool is_explained(const status::Top::Prefix& row, const Ranking& ranking) {
   const auto is_below = [](const auto& one, const auto& other) {
     return one.prefix != other.prefix && one.prefix.starts_with(other.prefix);
@@ -46,7 +46,8 @@ bool is_explained(const status::Top::Prefix& row, const Ranking& ranking) {
   return score > row.score / 2;
 }
 
-// "/" and "/registry/" are sums, and would take the few rows of a small terminal from the culprits.
+// Selects at most `rows_max` rows. It first drops prefixes such as "/" and "/registry/" that mostly sum up other rows,
+// because on a small terminal they would displace the prefixes that cause the load.
 Ranking most_telling(const Ranking& whole, std::size_t rows_max) {
   Ranking rows;
   std::size_t spare = whole.size() - std::min(whole.size(), rows_max);
@@ -81,7 +82,8 @@ std::string prefix_tables(const status::Top::Keys& keys, std::size_t rows_max, W
                                  all.prefix.empty() ? "" : " below " + all.prefix, bytes_cell(all.alive.bytes),
                                  describe_bytes(all.stored_bytes));
   if (keys.window_ms == 0) text += "Growth and writes are not known so soon after a start or a compaction.\n";
-  // Each table keeps the columns by which it is ordered.
+  // Each call lists the columns that may be dropped on a narrow terminal. The columns that a table is sorted by are
+  // kept.
   text += prefix_table(most_telling(keys.largest, rows_max), "LARGEST",
                        {"TRAFFIC/S", "TRIED/S", "READS/S", "WRITES/S", "NEW BYTES/S", "NEW KEYS/S", "BYTES", "KEYS"},
                        width);
@@ -103,8 +105,8 @@ std::string address_cell(const status::ClientName& who) {
   return who.port == 0 ? who.address : describe(base::HostPort{who.address, who.port});
 }
 
-// A client's name is not trusted to leave the terminal alone. The list has the busiest of each measure, so it may be longer than
-// the others.
+// Formats the table of clients. Client names are escaped, because they may contain terminal control characters. The
+// list includes the busiest clients by each metric, so it may be longer than the other tables.
 std::string client_table(const status::Top& top, std::size_t rows_max, Width width) {
   std::vector<Words> rows;
   for (const status::TopClient& client : top.clients | std::views::take(rows_max)) {

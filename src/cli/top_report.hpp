@@ -1,4 +1,4 @@
-// What `whitewater top` prints of a member's answer (status/top.hpp). Pure.
+// Formats a member's usage report (status/top.hpp) for `whitewater top`. Does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -9,9 +9,10 @@
 
 namespace whitewater::cli {
 
-// At most so many rows of each table. Of the quotas it shows the fullest.
+// Formats the report with at most `rows_max` rows per table, except that all reported clients are listed. The quota
+// table shows the quotas that are closest to their limits.
 [[nodiscard]] std::string format_top(const status::Top& top, std::size_t rows_max, Width width = {});
-// With as many rows as these lines hold.
+// Formats the report with as many rows per table as fit into `lines` terminal lines.
 [[nodiscard]] std::string format_top_screen(const status::Top& top, std::size_t lines, Width width);
 
 // Returns the path and the query that ask a member for its report on the keys with this prefix.

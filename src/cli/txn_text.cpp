@@ -14,7 +14,7 @@ using etcdserverpb::Compare;
 struct Compared {
   std::string_view word, short_word;
   Compare::CompareTarget target;
-  void (Compare::*set_number)(std::int64_t);  // null: it is compared with bytes
+  void (Compare::*set_number)(std::int64_t);  // The setter for a numeric operand. Null if the operand is a byte string.
 };
 constexpr Compared targets[] = {{"value", "val", Compare::VALUE, nullptr},
                                 {"version", "ver", Compare::VERSION, &Compare::set_version},

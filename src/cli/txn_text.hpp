@@ -1,5 +1,6 @@
-// The text form of a transaction, as etcdctl reads it: conditions, requests if all hold, requests otherwise. An empty line
-// ends each part. Pure: gets line after line.
+// Parses a transaction in etcdctl's text format. The text has three parts: the conditions, the requests to run if all
+// conditions hold, and the requests to run otherwise. An empty line ends each part. The class does no I/O; the caller
+// passes in one line at a time.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +18,9 @@ class TxnText {
   enum class Part : std::uint8_t { conditions, success, failure, complete };
 
   [[nodiscard]] Part part() const { return part_; }
-  // Returns what is wrong with the line.
+  // Parses the next line of input. Returns an error message if the line is invalid.
   [[nodiscard]] std::optional<std::string> on_line(std::string_view line);
-  // Once it is complete.
+  // Returns the transaction's request. Call it only after part() has returned Part::complete.
   [[nodiscard]] client::Request request() const;
 
  private:

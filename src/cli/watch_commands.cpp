@@ -1,4 +1,4 @@
-// The command `watch`, also with --interactive. Ctrl-C ends the process.
+// The command `watch`, including its --interactive mode. Ctrl-C terminates the process.
 #include <cstdio>
 #include <memory>
 #include <mutex>
@@ -18,7 +18,7 @@
 namespace whitewater::cli {
 namespace {
 
-constexpr std::size_t watches_max = 1000;  // of one interactive command
+constexpr std::size_t watches_max = 1000;  // The maximum number of watches in one `watch --interactive`.
 
 WatchRange read_watch_range(const Line& line) {
   const bool has_key = !line.is_on("--interactive");
@@ -33,7 +33,8 @@ WatchRange read_watch_range(const Line& line) {
   return range;
 }
 
-// Prints it, and runs the user's command for each event. False if one of these has failed.
+// Prints `response`, and runs the user's command `child` for each event. Returns false if printing or the command
+// fails.
 bool show_response(Output output, const Words& child, const etcdserverpb::WatchResponse& response) {
   const std::string revision = std::to_string(response.header().revision());
   if (!print((is_progress(response) ? "progress notify: " + revision + "\n" : "") + format_answer(output, response)))
@@ -52,7 +53,7 @@ bool show_response(Output output, const Words& child, const etcdserverpb::WatchR
   return true;
 }
 
-// The watches of an interactive command: one thread each, one printer.
+// The watches of `watch --interactive`. Each watch runs on its own thread, and a mutex serializes their output.
 class Watches {
  public:
   Watches(const client::Target& target, Output output) : target_(target), output_(output) {}
@@ -127,7 +128,7 @@ int run_watch_command(const Line& line) {
   WatchControl control;
   const WatchEnd end = run_watch(
       target, range, control, [&](const auto& response) { return show_response(line.output, line.child, response); });
-  // Only a failure of the output or of the user's command stops it.
+  // `is_stopped` is an error here, because only a failure of the output or of the user's command stops this watch.
   return end.is_stopped ? EtcdctlExit::error
                         : complain(EtcdctlExit::interrupted, "the watch has ended: " + end.problem);
 }

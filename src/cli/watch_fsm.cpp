@@ -9,11 +9,12 @@
 namespace whitewater::cli {
 namespace {
 
-// gRPC's codes of answers after which another member may do better: no leader, a member that stops.
+// The gRPC status codes after which the watch is retried at another member. They occur, for example, when a member has
+// no leader or is shutting down.
 constexpr std::uint64_t code_internal = 13;
 constexpr std::uint64_t code_unavailable = 14;
 
-// A member may send any number.
+// Returns `revision` + 1. It saturates instead of overflowing, because the number comes from the server.
 std::int64_t next_revision(std::int64_t revision) {
   return revision < std::numeric_limits<std::int64_t>::max() ? revision + 1 : revision;
 }
@@ -25,10 +26,11 @@ client::Request WatchFsm::request(bool with_progress) const {
   etcdserverpb::WatchCreateRequest& create = *message.mutable_create_request();
   create.set_key(range_.key);
   create.set_range_end(range_.range_end);
-  // A member tells the progress only of a watch that begins at a revision that the store has reached. What this one shows
-  // again is dropped.
+  // A member answers a progress request only if its store has reached the watch's start revision, so start one revision
+  // earlier in that case. on_response() drops the events that this repeats.
   create.set_start_revision(with_progress && range_.revision > 1 ? range_.revision - 1 : range_.revision);
-  // Always: a watch without events would otherwise go on at a revision that may be compacted by then.
+  // Always request progress notifications. Without them, an idle watch would resume at an old revision that may have
+  // been compacted.
   create.set_progress_notify(true);
   create.set_prev_kv(range_.prev_kv);
   client::Request request = request_of(client::reading("/etcdserverpb.Watch/Watch"), message);
@@ -61,7 +63,8 @@ WatchFsm::Step WatchFsm::on_response(etcdserverpb::WatchResponse response) {
     return {Next::finished, std::move(response), std::move(reason)};
   }
   if (response.created()) {
-    // From now on means from here on, also at the next member.
+    // Pin a watch that starts "now" to a concrete revision, so that it misses no events when it resumes at another
+    // member.
     if (range_.revision == 0) range_.revision = next_revision(response.header().revision());
     return {};
   }

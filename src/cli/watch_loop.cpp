@@ -11,31 +11,32 @@
 namespace whitewater::cli {
 namespace {
 
-// A member says at once that it has begun a watch. Then it is silent until a key changes. A member that hangs is silent as
-// well, so another request on another connection asks now and then whether it still answers.
+// A member confirms a new watch immediately, and then sends nothing until a key changes. A hung member also sends
+// nothing. So after `silence_max` without a message, a request on a second connection checks that the member still
+// answers.
 constexpr auto first_answer_timeout = std::chrono::seconds(10);
 constexpr auto silence_max = std::chrono::seconds(10);
 constexpr auto check_timeout = std::chrono::seconds(5);
 
-// A member that ends the watch sooner counts as one that does not serve it.
+// If a member ends a watch within this time, the attempt counts as a failure and does not reset the backoff.
 constexpr auto useful_time = std::chrono::seconds(1);
 
 struct Visit {
   WatchFsm::Next next = WatchFsm::Next::resume;
   bool has_answered = false;
   bool is_stopped = false;
-  bool is_asked = false;  // for progress: the same member is asked again
+  bool is_asked = false;  // Whether the user requested progress. The watch then reconnects to the same member.
   std::string problem;
 };
 
-// Empty if the member answers.
+// Checks whether the member still answers requests. Returns an empty string if it does, and the error otherwise.
 std::string silence_problem(const client::Endpoint& endpoint) {
   auto answer = http_call(endpoint, {"/version"}, Clock::now() + check_timeout);
   auto* problem = std::get_if<client::HttpProblem>(&answer);
   return problem != nullptr ? std::move(problem->text) : "";
 }
 
-// Watches at one member until that ends.
+// Runs the watch at one member until the stream ends, the member stops answering, or `control` interrupts it.
 Visit visit(const client::Endpoint& endpoint, WatchFsm& fsm, WatchControl& control,
             const OnWatchResponse& on_response) {
   Visit result;
@@ -87,7 +88,7 @@ Visit visit(const client::Endpoint& endpoint, WatchFsm& fsm, WatchControl& contr
   }
 }
 
-// False if the watch is to stop.
+// Waits for `time` or until `control` wakes the thread. Returns false if the watch should stop.
 bool pause(WatchControl& control, base::Duration time) {
   control.stop.wait(time);
   control.stop.wakeup.clear();
@@ -101,7 +102,7 @@ WatchEnd run_watch(const client::Target& target, WatchRange range, WatchControl&
   WatchFsm fsm(std::move(range));
   base::Backoff backoff(std::chrono::milliseconds(100), std::chrono::seconds(2));
   std::size_t at = 0;
-  std::size_t silent = 0;  // members in a row that did not serve the watch
+  std::size_t silent = 0;  // The number of consecutive members that failed to serve the watch.
   std::string last_problem;
   while (!control.stop.is_wanted) {
     const client::Endpoint& endpoint = target.endpoints[at % target.endpoints.size()];
@@ -115,7 +116,7 @@ WatchEnd run_watch(const client::Target& target, WatchRange range, WatchControl&
     silent = was_useful ? 1 : silent + 1;
     if (was_useful) backoff.reset();
     std::string problem = describe(endpoint) + ": " + visited.problem;
-    // A member that stops is no news if the next one goes on.
+    // Report an error only once all endpoints have failed, so that an ordinary failover prints nothing.
     if (silent >= target.endpoints.size() && problem != last_problem) {
       std::fprintf(stderr, "whitewater: %s; trying again until Ctrl-C\n", problem.c_str());
       last_problem = std::move(problem);

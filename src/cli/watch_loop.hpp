@@ -1,4 +1,5 @@
-// Carries out a WatchFsm: one connection after the other, as long as the watch goes on. Blocks the calling thread.
+// Does the I/O for a WatchFsm, and reconnects to the next endpoint whenever a connection ends. Blocks the calling
+// thread.
 #pragma once
 
 #include <atomic>
@@ -11,21 +12,22 @@
 
 namespace whitewater::cli {
 
-// What the owner of a watch asks of it, from another thread. Notify the wakeup after asking for progress.
+// Lets another thread stop a running watch or request a progress notification. After setting `wants_progress`, call
+// `stop.wakeup.notify()`.
 struct WatchControl {
   Stop stop;
   std::atomic<bool> wants_progress = false;
 };
 
 struct WatchEnd {
-  bool is_stopped = false;  // by the control or the receiver
-  std::string problem;      // why the cluster has ended the watch
+  bool is_stopped = false;  // Whether the watch was stopped through WatchControl or by the response callback.
+  std::string problem;      // Why the cluster cancelled the watch.
 };
 
 using OnWatchResponse = std::function<bool(const etcdserverpb::WatchResponse&)>;
 
-// Gives each response that is to be shown to `on_response`, until that returns false. Between members it waits, longer from
-// time to time, and says on stderr why.
+// Runs a watch and passes each response to `on_response`, until that callback returns false or the watch ends. If no
+// endpoint serves the watch, it prints the reason to stderr and retries with increasing backoff.
 [[nodiscard]] WatchEnd run_watch(const client::Target& target, WatchRange range, WatchControl& control,
                                  const OnWatchResponse& on_response);
 

@@ -22,12 +22,14 @@ bool is_success(const HttpAnswer& answer) {
   return reply != nullptr && reply->status == 200;
 }
 
-// Nothing from an earlier version.
+// Parses a member's description of its local Unix socket. Returns nullopt if the request failed, as it does for a
+// member of an earlier version.
 std::optional<status::Door> door_in(const HttpAnswer& answer) {
   return is_success(answer) ? status::parse_door(std::get<HttpReply>(answer).body) : std::nullopt;
 }
 
-// Nothing if the member takes logins, runs elsewhere or as another user.
+// Reads `path` through the member's local Unix socket, for use while the member cannot process logins. Returns nullopt
+// if the member does accept logins, runs on another machine, or runs as another user.
 std::optional<HttpAnswer> ask_without_login(const Endpoint& endpoint, const std::string& path,
                                             Clock::time_point deadline) {
   HttpAnswer told = http_call(endpoint, {std::string(status::door_path)}, deadline);
@@ -42,20 +44,21 @@ std::optional<HttpAnswer> ask_without_login(const Endpoint& endpoint, const std:
 
 HttpAnswer ask_endpoint(const Endpoint& endpoint, const Request& request, Clock::time_point deadline) {
   if (request.path_beside.empty()) return call_as_user(endpoint, request, deadline);
-  // A login would wait for a leader until the deadline.
+  // Try the local socket first, because on a member without a leader a login would block until the deadline.
   if (endpoint.login) {
     auto beside = ask_without_login(endpoint, request.path_beside, deadline);
     return beside ? std::move(*beside) : call_as_user(endpoint, request, deadline);
   }
   HttpAnswer answer = call_as_user(endpoint, request, deadline);
   const auto* reply = std::get_if<HttpReply>(&answer);
-  // 503: the member has not caught up, and so judges no caller.
+  // Fall back to the local socket if the member demands a user or returns 503. A 503 means that the member has not
+  // caught up, so it cannot check permissions yet.
   if (reply == nullptr || (!is_anonymous(*reply) && reply->status != 503)) return answer;
   auto beside = ask_without_login(endpoint, request.path_beside, deadline);
   return beside && is_success(*beside) ? std::move(*beside) : std::move(answer);
 }
 
-// What may pass is asked of the next endpoint.
+// Converts one endpoint's response into an Outcome. If the outcome is retryable, the caller tries the next endpoint.
 Outcome judge(const std::string& place, const Request& request, HttpAnswer answer) {
   if (const auto* failure = std::get_if<HttpProblem>(&answer)) {
     const bool is_unknown = request.is_write && failure->may_have_arrived;
@@ -115,7 +118,8 @@ Outcome call_beside(const Target& target, const Request& request, Clock::time_po
     auto answer = http_call_beside(base::NodeId(member.id), as_user, deadline);
     const auto* failure = std::get_if<HttpProblem>(&answer);
     const bool is_elsewhere = failure != nullptr && !failure->may_have_arrived;
-    // That socket has no TLS, so a certificate or the members' secret proves nothing there.
+    // The Unix socket has no TLS, so a caller that authenticates with a certificate or the members' secret is anonymous
+    // there.
     const bool lacks_user = failure == nullptr && is_anonymous(std::get<HttpReply>(answer));
     if (!is_elsewhere && !lacks_user) return judge(member.name, request, std::move(answer));
     if (lacks_user && target.endpoints.front().tls) {

@@ -20,11 +20,11 @@
 namespace whitewater::client {
 namespace {
 
-// Short, so that an address that never answers leaves time for the other endpoints.
+// The connect timeout is short, so that an address that never answers leaves time to try the other endpoints.
 constexpr auto connect_timeout = std::chrono::seconds(2);
 constexpr auto handshake_timeout = std::chrono::seconds(5);
 
-// Empty on success.
+// Connects `socket` to `address`. Returns an empty string on success, and the error message otherwise.
 std::string connect_to(const Socket& socket, const addrinfo& address, Clock::time_point deadline) {
   if (::connect(socket.fd(), address.ai_addr, address.ai_addrlen) == 0) return {};
   if (errno != EINPROGRESS) return error_text(errno);
@@ -61,7 +61,8 @@ std::variant<Socket, HttpProblem> connect_to_host(const base::HostPort& endpoint
   return HttpProblem{false, std::move(problem)};
 }
 
-// Of a connection that the server has closed before the request. In TLS it may have said why.
+// Returns the error for a connection that the server closed before the request was sent. With TLS, the server may have
+// sent an alert that gives the reason.
 HttpProblem problem_of_end(Socket& socket) {
   std::vector<char> last_words(tls_record_bytes_max);
   Transfer last = socket.receive(last_words);
@@ -120,7 +121,7 @@ Ready wait_for_either(int socket, short events, int wakeup, Clock::time_point de
     std::array<pollfd, 2> entries{{{socket, events, 0}, {wakeup, POLLIN, 0}}};
     const int ready = ::poll(entries.data(), entries.size(), static_cast<int>(std::min<long long>(left, 60'000)));
     if (ready > 0) return entries[1].revents != 0 ? Ready::wakeup : Ready::socket;
-    if (ready < 0 && errno != EINTR) return Ready::socket;  // the next call on the socket names the error
+    if (ready < 0 && errno != EINTR) return Ready::socket;  // The next operation on the socket reports the error.
   }
 }
 

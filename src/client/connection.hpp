@@ -1,5 +1,5 @@
-// One connection of a client command: POSIX sockets with poll, with or without TLS. Blocks the calling thread, never for
-// longer than the deadline.
+// A connection of a client command, with or without TLS, built on POSIX sockets and poll. The functions block the
+// calling thread, but never past their deadline.
 #pragma once
 
 #include <chrono>
@@ -17,10 +17,11 @@ namespace whitewater::client {
 
 class TlsSession;
 
-// What a call has moved that does not wait. No bytes, nothing to wait for and no problem: the other side has ended.
+// The result of a non-blocking read or write. If it has no bytes, no `wait_for` and no problem, the other side has
+// closed the connection.
 struct Transfer {
   std::size_t bytes = 0;
-  short wait_for = 0;  // POLLIN or POLLOUT, then call again
+  short wait_for = 0;  // If not 0, the poll event (POLLIN or POLLOUT) to wait for before trying again.
   std::optional<HttpProblem> problem = std::nullopt;
 };
 
@@ -35,28 +36,29 @@ class Socket {
   [[nodiscard]] int fd() const { return fd_; }
   [[nodiscard]] bool has_tls() const { return tls_ != nullptr; }
 
-  // From now on everything is sent and received in TLS.
+  // Performs the TLS handshake. After it succeeds, all data on this socket is sent and received through TLS.
   [[nodiscard]] std::optional<HttpProblem> start_tls(const Endpoint& endpoint, Clock::time_point deadline);
-  // `space` has at least 16 KiB (tls.hpp).
+  // Reads into `space` without blocking. `space` must hold at least 16 KiB, the size of a TLS record (tls.hpp).
   [[nodiscard]] Transfer receive(std::span<char> space);
   [[nodiscard]] Transfer send(std::string_view text);
 
  private:
   int fd_;
-  std::unique_ptr<TlsSession> tls_;  // null: plain
+  std::unique_ptr<TlsSession> tls_;  // The TLS session, or null for a plaintext connection.
 };
 
 enum class Ready : std::uint8_t { socket, wakeup, deadline };
-// Until the socket is ready for `events`, or the descriptor `wakeup` is readable.
+// Blocks until `socket` is ready for `events`, the descriptor `wakeup` is readable, or the deadline passes.
 [[nodiscard]] Ready wait_for_either(int socket, short events, int wakeup, Clock::time_point deadline);
-// False at the deadline.
+// Blocks until `fd` is ready for `events`. Returns false if the deadline passes first.
 [[nodiscard]] inline bool wait_until_ready(int fd, short events, Clock::time_point deadline) {
   return wait_for_either(fd, events, -1, deadline) == Ready::socket;
 }
 
 [[nodiscard]] std::variant<Socket, HttpProblem> open_connection(const Endpoint& endpoint, Clock::time_point deadline);
 
-// Sends all. If the server answers early and closes, as it does to refuse a large body, that is no failure of sending.
+// Sends all of `text`. It is not an error if the server responds early and closes the connection, as it does to refuse
+// a large body.
 [[nodiscard]] std::optional<HttpProblem> send_all(Socket& socket, std::string_view text, Clock::time_point deadline);
 
 [[nodiscard]] std::string error_text(int code);

@@ -1,4 +1,5 @@
-// Whom a client talks to, and as whom: addresses, the files of TLS, the user. Plain values; nothing is read here.
+// The connection settings of a client: the addresses, the TLS files and the user. These are plain values, and no file
+// is read here.
 #pragma once
 
 #include <chrono>
@@ -13,45 +14,47 @@ namespace whitewater::client {
 
 using Clock = std::chrono::steady_clock;
 
-// The files hold PEM.
+// The TLS settings of a client. All files are in PEM format.
 struct TlsSettings {
-  std::string ca_file;           // "": the CAs that the system trusts
-  std::string certificate_file;  // of this client, together with key_file; "": none
+  std::string ca_file;           // The file of trusted CAs. If it is empty, the system's CAs are used.
+  std::string certificate_file;  // The client certificate, whose key is in `key_file`. Empty if there is none.
   std::string key_file;
-  std::string server_name;  // that the server's certificate must have; "": the endpoint's host
+  // The name that the server's certificate must contain. If it is empty, the endpoint's host is used.
+  std::string server_name;
   bool skips_verification = false;
   bool operator==(const TlsSettings&) const = default;
 };
-// The secret or the certificate of the members, which makes a command an administrator's.
+// The members' shared secret or peer certificate. A command that presents these credentials acts as an administrator.
 struct MemberSettings {
   options::TlsFiles files;
   std::vector<std::string> allowed_common_names;
   std::vector<std::string> allowed_hosts;
-  // They come from the environment, which a command in a pod shares with its member: where they do not fit, it goes on
-  // without.
+  // True if the credentials come from environment variables, which a command in a pod shares with its member, and not
+  // from flags. If the TLS handshake with them fails, the command then connects without them.
   bool are_optional = false;
 };
 
 struct Login {
   std::string user;
-  std::optional<std::string> password;  // none: it is in the file, or has to be asked for
+  // The password. If it is unset, it must be read from `password_file` or prompted for.
+  std::optional<std::string> password;
   std::string password_file;
 };
 
 struct Endpoint {
   base::HostPort address;
-  std::optional<TlsSettings> tls;          // nullopt: plain
-  std::optional<MemberSettings> member{};  // in place of `tls`
+  std::optional<TlsSettings> tls;          // The TLS settings, or nullopt for a connection without a client's TLS.
+  std::optional<MemberSettings> member{};  // The members' credentials. If set, they are used instead of `tls`.
   std::optional<Login> login{};
-  // The methods of the API are called by gRPC, and not as JSON. The body of a successful answer is then protobuf.
+  // Whether API methods are called over gRPC instead of JSON. If so, the body of a successful response is protobuf.
   bool speaks_grpc = false;
 };
 [[nodiscard]] inline std::string describe(const Endpoint& endpoint) { return describe(endpoint.address); }
 
-// The members that a call may go to, in this order.
+// The members that a request may be sent to, in the order in which they are tried.
 struct Target {
   std::vector<Endpoint> endpoints;
-  std::chrono::milliseconds timeout{0};  // of one call, over all endpoints
+  std::chrono::milliseconds timeout{0};  // The timeout of one request, including all failovers to other endpoints.
 
   [[nodiscard]] Clock::time_point deadline() const { return Clock::now() + timeout; }
 };

@@ -36,7 +36,8 @@ struct GrpcCall::Callbacks {
     call_of(call).received_ += net::chars_of(bytes, size);
     return 0;
   }
-  // The server may end its side of a stream that the client keeps open.
+  // Ends the call on the server's END_STREAM flag, because the server may close its half of a stream that the client
+  // keeps open.
   static int on_frame(nghttp2_session*, const nghttp2_frame* frame, void* call) {
     const bool is_of_call = frame->hd.type == NGHTTP2_HEADERS || frame->hd.type == NGHTTP2_DATA;
     if (is_of_call && (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0) call_of(call).is_over_ = true;
@@ -128,7 +129,8 @@ std::optional<GrpcCall::Read> GrpcCall::take_received() {
   return api::Status{static_cast<api::GrpcCode>(*code_), status_text_};
 }
 
-// Sends what the socket takes without waiting. If the server has closed, the next read finds out why.
+// Writes as many pending frames as the socket accepts without blocking. If the server has closed the connection, the
+// frames are dropped and the next read reports the reason.
 std::optional<HttpProblem> GrpcCall::flush() {
   const std::uint8_t* frames = nullptr;
   for (ssize_t size = 0; (size = nghttp2_session_mem_send(session_, &frames)) > 0;)

@@ -1,5 +1,6 @@
-// One gRPC call on a connection of its own. It serves where etcd's JSON gateway is off or refuses the caller, and for a
-// stream on which the client has to send more than one message. Blocks the calling thread until the deadline at most.
+// A gRPC call on its own connection. It is used when etcd's JSON gateway is disabled or refuses the caller, and for
+// streams on which the client must send more than one message. It blocks the calling thread, but never past the
+// deadline.
 #pragma once
 
 #include <memory>
@@ -16,7 +17,8 @@ namespace whitewater::client {
 
 class GrpcCall {
  public:
-  // Connects, and queues the message of `request`, which request_of() has made. Nothing is sent before next().
+  // Connects to `endpoint` and queues the message of `request`, which must come from request_of(). The message is not
+  // sent until next() is called.
   [[nodiscard]] static std::variant<std::unique_ptr<GrpcCall>, HttpProblem> open(const Endpoint& endpoint,
                                                                                  const Request& request,
                                                                                  Clock::time_point deadline);
@@ -24,12 +26,12 @@ class GrpcCall {
   GrpcCall& operator=(const GrpcCall&) = delete;
   ~GrpcCall();
 
-  // Queues a further message of a method that takes a stream.
+  // Queues another request message. The method must accept a stream of requests.
   void send(std::string_view message);
 
-  struct Silent {};  // until the deadline
+  struct Silent {};  // Means that the server sent nothing before the deadline.
   using Read = std::variant<std::string, api::Status, Silent, HttpProblem>;
-  // Returns the server's next message, or after the last one the status of the call.
+  // Returns the server's next message. After the last message, returns the status of the gRPC call.
   [[nodiscard]] Read next(Clock::time_point deadline);
 
  private:
@@ -44,15 +46,15 @@ class GrpcCall {
   nghttp2_session* session_ = nullptr;
   std::int32_t stream_ = 0;
   bool stays_open_ = false;
-  std::string unframed_;  // the messages that nghttp2 has not taken yet
-  std::string unsent_;    // the frames that the socket has not taken yet
+  std::string unframed_;  // The request bytes that have not been passed to nghttp2 yet.
+  std::string unsent_;    // The HTTP/2 frames that have not been written to the socket yet.
   std::string received_;
   std::optional<unsigned> code_;
   std::string status_text_;
   bool is_over_ = false;
 };
 
-// Calls a method that has one answer. A refusal is returned as the JSON gateway would send it.
+// Makes a unary gRPC call. An error status is converted to the HTTP response that the JSON gateway would send for it.
 [[nodiscard]] HttpAnswer grpc_call(const Endpoint& endpoint, const Request& request, Clock::time_point deadline);
 
 }  // namespace whitewater::client

@@ -30,7 +30,7 @@ HttpAnswer read_reply(Socket& socket, std::size_t bytes_max, Clock::time_point d
     }
     if (got.bytes == 0) {
       if (!parser.has_begun()) {
-        // As a server with TLS does when it is asked without.
+        // A TLS server closes the connection without a response when it gets a plaintext request, so suggest https://.
         const char* next_step = socket.has_tls() ? "" : "; if the server wants TLS, write https:// before the endpoint";
         return HttpProblem{true, std::string("the connection was closed without an answer") + next_step};
       }

@@ -1,5 +1,5 @@
-// One HTTP/1.1 request on one blocking connection, within a deadline. POSIX sockets with poll, so that a client
-// command opens no reactor and works where io_uring is refused. One connection per call, no reuse.
+// Sends a blocking HTTP/1.1 request with a deadline. It uses POSIX sockets and poll, so that a client command needs no
+// event loop and works where io_uring is not allowed. Every request opens a new connection.
 #pragma once
 
 #include <string>
@@ -16,24 +16,24 @@ struct HttpReply {
   std::string body;
 };
 struct HttpProblem {
-  bool may_have_arrived = false;  // bytes of the request had left before it failed
+  bool may_have_arrived = false;  // Whether any bytes of the request were sent before the failure.
   std::string text;
-  bool is_explained = false;  // the text has the next step
+  bool is_explained = false;  // Whether `text` already tells the user what to do next.
 };
 using HttpAnswer = std::variant<HttpReply, HttpProblem>;
 
-// The problem of an answer over the request's limit.
+// The error message for a response that exceeds the request's size limit.
 inline constexpr std::string_view answer_too_long = "the answer is too long for this command";
 inline constexpr std::size_t read_bytes = 64UL << 10;
 
-// `field`: one more line of the header.
+// Serializes `request` as HTTP/1.1. `field` is an additional header line.
 [[nodiscard]] std::string request_text(const std::string& host, const Request& request, const std::string& field);
 
-// At an endpoint that speaks gRPC, the request must be a method of the API.
+// Sends `request` and returns the response. If `endpoint.speaks_grpc` is set, the request must be for an API method.
 [[nodiscard]] HttpAnswer http_call(const Endpoint& endpoint, const Request& request, Clock::time_point deadline);
 
-// Sends the request to this member by its Unix socket, if it runs on this machine or in this pod
-// (net/http/local_door.hpp).
+// Sends the request through the Unix socket of `member` (net/http/local_door.hpp). This works only if the member runs
+// on this machine or in this pod.
 [[nodiscard]] HttpAnswer http_call_beside(base::NodeId member, const Request& request, Clock::time_point deadline);
 
 }  // namespace whitewater::client

@@ -11,7 +11,8 @@
 namespace whitewater::client {
 namespace {
 
-// A member whose machine is gone sends nothing, not even an end: the kernel asks after 2 s and gives up after 8 s.
+// Enables TCP keepalive, because a member whose machine is down never closes the connection. The kernel starts probing
+// after 2 s of silence, and gives up after 8 s.
 void notice_silence(int fd) {
   const int on = 1, idle_s = 2, interval_s = 2, probes = 3;
   ::setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
@@ -34,7 +35,8 @@ std::variant<HttpStream, HttpProblem> HttpStream::open(const Endpoint& endpoint,
   return HttpStream(std::move(socket));
 }
 
-// The answer's end ends its last line.
+// Removes the next complete line from the buffered body and returns it. At the end of the response (`is_end`), the
+// remaining bytes count as a line even without a newline.
 std::optional<std::string> HttpStream::take_line(bool is_end) {
   std::string& lines = parser_.body();
   const auto end = lines.find('\n', searched_);
@@ -63,7 +65,7 @@ HttpStream::Read HttpStream::next(const Wakeup& wakeup, Clock::time_point deadli
     wait_for = got.wait_for != 0 ? got.wait_for : POLLIN;
     if (got.wait_for != 0) continue;
     is_closed_ = got.bytes == 0;
-    // The length of a line is limited, not that of the answer.
+    // Complete lines are removed from the body, so this limits the length of one line and not of the whole response.
     if (!parser_.take({chunk.data(), got.bytes}).empty() || parser_.body().size() > answer_bytes_max) {
       return HttpProblem{true, "the answer is not HTTP, or too long"};
     }

@@ -1,5 +1,5 @@
-// An HTTP answer that goes on: its lines one by one as they arrive, as the JSON gateway sends the messages of a stream.
-// Blocks the calling thread. The kernel notices a member whose machine is gone; a Wakeup ends a wait earlier.
+// Reads a streaming HTTP response line by line. The JSON gateway sends each message of a stream as one line. Reading
+// blocks the calling thread, and a Wakeup can interrupt it. TCP keepalive detects a member whose machine is down.
 #pragma once
 
 #include <optional>
@@ -14,19 +14,19 @@ namespace whitewater::client {
 
 class HttpStream {
  public:
-  // Connects and sends the request before the deadline. A stream that `needs_leader` is refused, or ends, where its member
-  // has none. So it can go on where there is one.
+  // Connects and sends the request before the deadline. If `needs_leader` is set, a member without a leader refuses or
+  // closes the stream, so that the caller can continue at another member.
   [[nodiscard]] static std::variant<HttpStream, HttpProblem> open(const Endpoint& endpoint, const Request& request,
                                                                   Clock::time_point deadline, bool needs_leader = true);
 
   struct Line {
-    unsigned status = 0;  // of the answer
+    unsigned status = 0;  // The HTTP status of the response that this line belongs to.
     std::string text;
   };
   struct Woken {};
-  struct Silent {};  // until the deadline
+  struct Silent {};  // Means that no complete line arrived before the deadline.
   using Read = std::variant<Line, Woken, Silent, HttpProblem>;
-  // The next line. The end of the answer is a problem, too.
+  // Returns the next line of the response. The end of the response is returned as an HttpProblem.
   [[nodiscard]] Read next(const Wakeup& wakeup, Clock::time_point deadline);
 
  private:
@@ -35,7 +35,7 @@ class HttpStream {
 
   Socket socket_;
   ResponseParser parser_;
-  std::size_t searched_ = 0;  // bytes of the body without a line end
+  std::size_t searched_ = 0;  // The number of buffered body bytes that are known to contain no newline.
   bool is_closed_ = false;
 };
 

@@ -9,7 +9,7 @@
 namespace whitewater::client {
 namespace {
 
-// A lock renews its lease on another thread.
+// Protects `kept_token`. It is needed because the `lock` command renews its lease on a second thread.
 std::mutex token_mutex;
 std::string kept_token;
 
@@ -32,7 +32,7 @@ std::optional<HttpAnswer> log_in(const Endpoint& endpoint, Request& request, Clo
   login.set_name(endpoint.login->user);
   login.set_password(endpoint.login->password.value_or(""));
   auto answer = http_call(endpoint, request_of(reading("/etcdserverpb.Auth/Authenticate"), login), deadline);
-  // Whatever became of the login, the request itself was not sent.
+  // Report a failed login with may_have_arrived = false, because the caller's actual request has not been sent.
   if (const auto* problem = std::get_if<HttpProblem>(&answer))
     return HttpProblem{false, problem->text, problem->is_explained};
   if (is_refusal(answer, api::Error::auth_not_enabled)) return std::nullopt;

@@ -1,5 +1,6 @@
-// The user of a client, and the token that its requests carry. A process has one user, so it keeps one token.
-// Blocking; any thread. The endpoint's login holds its password by now.
+// Authenticates a client's user, and caches the token that its requests carry. A process has only one user, so it keeps
+// one token. The functions block, and any thread may call them. The password must already be set in the endpoint's
+// `login`.
 #pragma once
 
 #include <optional>
@@ -9,11 +10,12 @@
 
 namespace whitewater::client {
 
-// Logs in, and puts the token into `request`; nothing to do without a user. Returns what has refused the login.
+// Authenticates the endpoint's user, if it has one, and stores the token in `request`. Returns nullopt on success, and
+// the error response or connection problem if the login failed.
 [[nodiscard]] std::optional<HttpAnswer> log_in(const Endpoint& endpoint, Request& request, Clock::time_point deadline);
-// http_call() as the endpoint's user. Logs in again when the token has expired.
+// Like http_call(), but authenticates as the endpoint's user. Logs in again if the cached token has expired.
 [[nodiscard]] HttpAnswer call_as_user(const Endpoint& endpoint, Request request, Clock::time_point deadline);
-// Of the last login; empty: none.
+// Returns the token of the last login, or an empty string if there was no login.
 [[nodiscard]] std::string last_token();
 
 }  // namespace whitewater::client

@@ -1,5 +1,5 @@
-// MessageStream: a method whose answer is a stream of messages, by gRPC or as lines of JSON, whichever the endpoint speaks.
-// It logs in first. Blocks the calling thread.
+// MessageStream calls an API method whose response is a stream of messages. It uses gRPC or lines of JSON, depending on
+// the endpoint, and logs in first. It blocks the calling thread.
 #pragma once
 
 #include "client/grpc.hpp"
@@ -10,17 +10,19 @@ namespace whitewater::client {
 
 class MessageStream {
  public:
-  // If this fails, the first next() returns the problem.
+  // Logs in and opens the stream. If that fails, the first call of next() returns the error.
   MessageStream(const Endpoint& endpoint, Request request, Clock::time_point deadline);
 
-  // Sends a further request, which only gRPC can do.
+  // Sends another request on the stream. The endpoint must use gRPC, because a JSON stream cannot do this.
   void send(const Message& request);
 
   struct Read {
     bool has_message = false;
-    std::string problem{};  // empty without a message: the server was silent until the deadline
+    // The error message. If it is empty and `has_message` is false, the server sent nothing before the deadline.
+    std::string problem{};
   };
-  // Reads the next message into `message`, which must be empty. The end of the stream is a problem too.
+  // Reads the next message into `message`, which must be empty. The end of the stream is reported as an error in
+  // `problem`.
   [[nodiscard]] Read next(Message& message, Clock::time_point deadline);
 
  private:

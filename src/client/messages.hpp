@@ -1,5 +1,5 @@
-// The generated messages of the API as JSON over HTTP, through the codec and the table of methods that the server uses.
-// Pure. Includes no header of protobuf: callers bring those of their messages.
+// Converts the API's generated protobuf messages to and from JSON over HTTP, with the same codec and method table as
+// the server. Does no I/O. This header includes no protobuf headers, so callers must include those of their messages.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,8 @@ namespace whitewater::client {
 
 using Message = google::protobuf::MessageLite;
 
-// A method by its name in gRPC, such as "/etcdserverpb.KV/Put". A write is never sent again once it may have arrived.
+// An API method, identified by its gRPC name, such as "/etcdserverpb.KV/Put". A write is never retried once it may have
+// reached a server.
 struct Method {
   std::string_view name;
   bool is_write = false;
@@ -29,7 +30,7 @@ struct Method {
 [[nodiscard]] Request request_of(Method method, const Message& request);
 [[nodiscard]] std::string json_of(const Message& message);
 
-// False if the text is no message of this type.
+// Parses `json` into `message`. Returns false if the text is not a valid message of that type.
 [[nodiscard]] bool read_json(std::string_view json, Message& message);
 template <class Response>
 [[nodiscard]] std::optional<Response> message_in(std::string_view json) {
@@ -37,7 +38,8 @@ template <class Response>
   if (!read_json(json, *response)) response.reset();
   return response;
 }
-// Reads the body of a successful answer from this endpoint, which is protobuf or JSON.
+// Parses the body of a successful response from `endpoint`, as protobuf if the endpoint uses gRPC and as JSON
+// otherwise.
 template <class Response>
 [[nodiscard]] std::optional<Response> answer_in(const Endpoint& endpoint, const std::string& body) {
   if (!endpoint.speaks_grpc) return message_in<Response>(body);
@@ -46,13 +48,14 @@ template <class Response>
   return response;
 }
 
-// Each line of a stream holds a message as its "result", or an "error". False if it holds no message of this type.
+// Parses the "result" field of one line of a JSON stream into `message`. Returns false if the line contains no message
+// of that type, for example because it contains an "error" instead.
 [[nodiscard]] bool read_result(std::string_view line, Message& message);
 
 struct StreamError {
-  std::uint64_t code = 0;  // of gRPC
+  std::uint64_t code = 0;  // The gRPC status code.
   std::string message;
-  std::string json;  // the whole error, for judge_answer()
+  std::string json;  // The complete error object as JSON, to be passed to judge_answer().
 };
 [[nodiscard]] std::optional<StreamError> error_in(std::string_view line);
 

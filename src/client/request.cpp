@@ -13,7 +13,7 @@ namespace {
 
 struct Refusal {
   std::string message;
-  std::string reason;  // a member's own addition to etcd's message
+  std::string reason;  // The explanation that a Whitewater member adds to etcd's error message.
 };
 
 Refusal refusal_of(unsigned status, std::string_view body) {
@@ -53,7 +53,8 @@ ServerAnswer judge_answer(bool is_write, unsigned status, std::string_view body)
   if (std::find(std::begin(refused_here_only), std::end(refused_here_only), message) != std::end(refused_here_only)) {
     answer.meaning = AnswerMeaning::try_another;
   } else if (message == "etcdserver: unhealthy cluster") {
-    answer.meaning = AnswerMeaning::refused;  // a change of the members that was refused: nothing was appended
+    // This error means that a membership change was refused before anything was appended to the log.
+    answer.meaning = AnswerMeaning::refused;
   } else if (status >= 500 && status != 501) {
     answer.meaning = is_write ? AnswerMeaning::outcome_unknown : AnswerMeaning::try_another;
   }

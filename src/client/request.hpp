@@ -1,5 +1,5 @@
-// One HTTP request of a client, and what its answer means: whether anything was changed, and whether the next endpoint
-// may be tried. Pure; messages.hpp makes the requests of the API, and http.hpp sends them.
+// Defines a client's HTTP request, and classifies the response: whether anything was changed, and whether the next
+// endpoint may be tried. This code does no I/O. messages.hpp builds the API requests, and http.hpp sends them.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -12,41 +12,44 @@
 
 namespace whitewater::client {
 
-// Answers over this are refused; a range of everything is printed in one piece.
+// The default size limit for a response. It is large because a read of all keys arrives and is printed as one response.
 inline constexpr std::size_t answer_bytes_max = 1UL << 30;
 
 struct Request {
   std::string path;
-  std::string body{};  // empty: GET
+  std::string body{};  // The body to POST. If it is empty, the request is a GET.
   bool is_write = false;
-  std::string token{};  // of a login
-  // While the member takes no logins, its Unix socket gives the same answer to a GET of this path. Empty: it does not.
+  std::string token{};  // The auth token from a login, if any.
+  // A fallback path for when the member cannot process logins. A GET of this path on the member's Unix socket returns
+  // the same response as this request. Empty if there is no fallback.
   std::string path_beside{};
   std::size_t answer_bytes_max = client::answer_bytes_max;
 };
 
 enum class AnswerMeaning : std::uint8_t {
   success,
-  refused,          // final: every member would say the same, and nothing was changed
-  try_another,      // nothing was changed and another member may do better
-  outcome_unknown,  // a write that may have been applied
+  refused,          // The error is final: every member would return it, and nothing was changed.
+  try_another,      // Nothing was changed, and another member may be able to serve the request.
+  outcome_unknown,  // The request was a write that may or may not have been applied.
 };
 
 struct ServerAnswer {
   AnswerMeaning meaning = AnswerMeaning::success;
-  std::string message;                // the server's own words, unless it is a success
+  std::string message;                // The server's error message. Empty on success.
   std::optional<api::Error> error{};  // Set if the message is one of etcd's errors.
-  bool is_unknown_path = false;       // The server has no such page, usually because it runs an earlier version.
+  // Set if the server does not know the HTTP path, usually because it runs an earlier version.
+  bool is_unknown_path = false;
 };
 
-// What an HTTP answer means for a read or a write. An answer to a write counts as a refusal only if the server is known
-// to send its message before it proposes anything.
+// Classifies the HTTP response to a read or a write. An error for a write counts as a refusal only if the server is
+// known to return that error before it proposes anything to Raft.
 [[nodiscard]] ServerAnswer judge_answer(bool is_write, unsigned status, std::string_view body);
 
-// Empty if the body is not one JSON object.
+// Parses `body` as a JSON object. Returns an empty object if it is not one.
 [[nodiscard]] boost::json::object object_in(std::string_view body);
 
-// The end of the range of all keys that start with `prefix`; one zero byte when the range has no end.
+// Returns the range end that covers all keys starting with `prefix`. Returns a single zero byte if the range is
+// unbounded.
 [[nodiscard]] std::string prefix_range_end(std::string_view prefix);
 
 }  // namespace whitewater::client

@@ -25,7 +25,7 @@ std::string ResponseParser::take(std::string_view bytes) {
     if (error && error != net::http::error::need_more) return error.message();
     if (error || taken == 0) break;
   }
-  // Beast has no limit for the line before a chunk.
+  // Limit the unparsed bytes here, because Beast does not limit the length of a chunk's header line.
   const bool is_too_long = pending_.size() > framing_bytes_max && !parser_->is_done();
   return is_too_long ? make_error_code(net::http::error::header_limit).message() : "";
 }

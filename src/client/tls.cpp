@@ -27,7 +27,7 @@ namespace whitewater::client {
 namespace {
 
 constexpr int names_shown_max = 8;
-constexpr std::string_view http_1_1 = "\x08http/1.1";  // as ALPN writes it, with its length
+constexpr std::string_view http_1_1 = "\x08http/1.1";  // ALPN prefixes each protocol name with its length.
 constexpr std::string_view http_2 = "\x02h2";
 
 using net::Certificate;
@@ -37,7 +37,7 @@ using net::last_reason;
 using net::printed;
 using Context = std::unique_ptr<SSL_CTX, Freed<SSL_CTX_free>>;
 
-// The certificates of a file, or what is wrong with it.
+// Returns the certificates in the PEM file `path`, or an error message that starts with the name `flag`.
 std::variant<std::vector<Certificate>, std::string> read_certificates(const std::string& flag,
                                                                       const std::string& path) {
   const auto file = base::read_small_file(path, tls_file_bytes_max);
@@ -109,12 +109,13 @@ std::string issuer_of(const X509* certificate) {
   return printed([&](BIO* out) { X509_NAME_print_ex(out, X509_get_issuer_name(certificate), 0, XN_FLAG_RFC2253); });
 }
 
-// A DNS name or an address; empty for other kinds.
+// Returns a subject alternative name as text if it is a DNS name or an IP address, and an empty string otherwise.
 std::string text_of(const GENERAL_NAME& name) {
   if (name.type == GEN_DNS) {
     std::string text(reinterpret_cast<const char*>(ASN1_STRING_get0_data(name.d.dNSName)),
                      static_cast<std::size_t>(ASN1_STRING_length(name.d.dNSName)));
-    std::ranges::replace_if(text, [](char c) { return c <= ' ' || c > '~'; }, '?');  // it goes to a terminal
+    // Replace unprintable characters, because the name is shown on a terminal.
+    std::ranges::replace_if(text, [](char c) { return c <= ' ' || c > '~'; }, '?');
     return text;
   }
   if (name.type != GEN_IPADD) return {};
@@ -141,7 +142,8 @@ std::string names_of(const X509* certificate) {
   return text;
 }
 
-// The alerts that end a handshake because of a certificate. With TLS 1.3 they arrive after the client's part of it.
+// Returns whether `alert` aborts a handshake because of a certificate. With TLS 1.3, such an alert arrives only after
+// the client has finished its part of the handshake.
 bool is_about_certificate(int alert) {
   constexpr std::array alerts{SSL_AD_HANDSHAKE_FAILURE,   SSL_AD_BAD_CERTIFICATE,     SSL_AD_UNSUPPORTED_CERTIFICATE,
                               SSL_AD_CERTIFICATE_REVOKED, SSL_AD_CERTIFICATE_EXPIRED, SSL_AD_CERTIFICATE_UNKNOWN,
@@ -149,7 +151,7 @@ bool is_about_certificate(int alert) {
   return std::ranges::find(alerts, alert) != alerts.end();
 }
 
-// The alert that the server has sent, or 0.
+// Returns the TLS alert that the server has sent, or 0 if it has sent none.
 int received_alert() { return std::max(ERR_GET_REASON(ERR_peek_error()) - SSL_AD_REASON_OFFSET, 0); }
 
 }  // namespace
@@ -191,7 +193,8 @@ struct TlsSession::Callbacks {
   }
   static long control(BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1 : 0; }
 
-  // OpenSSL's own writes to a socket would end the process with SIGPIPE when the server has closed it.
+  // Returns a custom socket BIO that sends with MSG_NOSIGNAL. OpenSSL's own socket BIO would kill the process with
+  // SIGPIPE if the server has closed the connection.
   static const BIO_METHOD* socket_method() {
     static const BIO_METHOD* const made = [] {
       BIO_METHOD* method = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "socket");
@@ -234,7 +237,7 @@ TlsSession::TlsSession(int fd, const Endpoint& endpoint, net::SharedContext cont
   SSL_set_app_data(ssl_.get(), &notes_);
   SSL_set_connect_state(ssl_.get());
   SSL_set_mode(ssl_.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-  if (endpoint.member) return;  // its context has settled the rest
+  if (endpoint.member) return;  // The context for member credentials already has the remaining settings.
   SSL_set_cert_cb(ssl_.get(), Callbacks::on_certificate_wanted, &notes_);
   const std::string_view protocol = endpoint.speaks_grpc ? http_2 : http_1_1;
   const auto* protocols = reinterpret_cast<const unsigned char*>(protocol.data());
@@ -243,14 +246,15 @@ TlsSession::TlsSession(int fd, const Endpoint& endpoint, net::SharedContext cont
   SSL_set_verify(ssl_.get(), verifies ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, verifies ? Callbacks::on_verified : nullptr);
 }
 
-// Ends without TLS's closing message: no request depends on it.
+// The session ends without sending TLS's close_notify alert, because no request depends on that alert.
 TlsSession::~TlsSession() = default;
 
 std::optional<std::string> TlsSession::expect_name() {
   const std::string& given = endpoint_.tls->server_name;
   const std::string name(base::without_root(given.empty() ? endpoint_.address.host : given));
   X509_VERIFY_PARAM* wanted = SSL_get0_param(ssl_.get());
-  // The subject's common name does not count, and neither do wildcards such as "ww-*.example.com".
+  // Match only subject alternative names, never the common name, and reject partial wildcards such as
+  // "ww-*.example.com".
   X509_VERIFY_PARAM_set_hostflags(wanted, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
   const bool is_set = base::is_ip_literal(name) ? X509_VERIFY_PARAM_set1_ip_asc(wanted, name.c_str()) == 1
                                                 : X509_VERIFY_PARAM_set1_host(wanted, name.c_str(), 0) == 1 &&
@@ -283,13 +287,14 @@ Transfer TlsSession::receive(std::span<char> space) {
     case SSL_ERROR_ZERO_RETURN:
       return {};
     case SSL_ERROR_SYSCALL:
-      // An end without TLS's closing message may be somebody else's, who cuts an answer off.
+      // Treat a close without TLS's close_notify alert as an error, because a third party may have truncated the
+      // response.
       return {.problem =
                   HttpProblem{true, notes_.error != 0 ? error_text(notes_.error) : "the connection was cut off"}};
     default:
       break;
   }
-  // A server that refuses the client in the handshake has not read the request.
+  // A certificate alert means that the server rejected the handshake, so it has not read the request.
   const int alert = received_alert();
   if (is_about_certificate(alert)) return {.problem = HttpProblem{false, alert_problem(alert), true}};
   return {.problem = HttpProblem{true, "TLS: " + last_reason()}};

@@ -1,5 +1,5 @@
-// TLS on the socket of a client command. Never waits: connection.cpp does. Each connection reads the files of
-// certificates and keys anew, so that a command that runs for long uses renewed ones.
+// TLS for the socket of a client command. This code never waits for the socket; connection.cpp does the waiting. Each
+// connection reloads the certificate and key files, so that a long-running command picks up renewed certificates.
 #pragma once
 
 #include <openssl/types.h>
@@ -15,36 +15,40 @@
 
 namespace whitewater::client {
 
-// A file of certificates or of a key over this is refused. The system's authorities take a quarter of a MiB.
+// The size limit for a certificate or key file. For comparison, the system's CA bundle has about 256 KiB.
 inline constexpr std::size_t tls_file_bytes_max = 4UL << 20;
-// A caller must take a whole record: poll would not show the rest of it, which OpenSSL has read already.
+// The maximum size of a TLS record. A read buffer must hold a whole record, because poll would not report the remaining
+// bytes that OpenSSL has already read from the socket.
 inline constexpr std::size_t tls_record_bytes_max = 16UL << 10;
 
-// What is wrong with the files, and the next step. nullopt: a connection can be tried.
+// Checks that the certificate and key files can be loaded. Returns an error message with advice, or nullopt if they
+// can.
 [[nodiscard]] std::optional<std::string> check_tls_files(const TlsSettings& settings);
 
 class TlsSession {
  public:
-  // On a connected socket, which stays the caller's. The text says which file cannot be used.
+  // Creates a TLS session on the connected socket `fd`, which the caller continues to own. On failure, returns a
+  // message that says which file cannot be used.
   [[nodiscard]] static std::variant<std::unique_ptr<TlsSession>, std::string> prepare(int fd, const Endpoint& endpoint);
   TlsSession(const TlsSession&) = delete;
   TlsSession& operator=(const TlsSession&) = delete;
   ~TlsSession();
 
-  // Call it until there is nothing to wait for.
+  // Advances the handshake without blocking. Call it again after each wait, until the result's `wait_for` is 0.
   [[nodiscard]] Transfer handshake();
   [[nodiscard]] Transfer receive(std::span<char> space);
   [[nodiscard]] Transfer send(std::string_view text);
-  // The end of a message: what to write if the server has no TLS.
+  // Returns a suffix for error messages that says how to write the endpoint if the server does not use TLS.
   [[nodiscard]] std::string plain_hint() const;
 
  private:
-  // What OpenSSL's callbacks note.
+  // The state that this session shares with its OpenSSL callbacks.
   struct Notes {
     int fd = -1;
-    int error = 0;  // of the last call on the socket; 0 after a failed read: the other side has ended
-    bool is_certificate_wanted = false;         // of this client
-    std::shared_ptr<X509> refused_certificate;  // of the server or of an authority
+    // The errno of the last socket operation. If it is 0 after a failed read, the other side has closed the connection.
+    int error = 0;
+    bool is_certificate_wanted = false;         // Whether the server asked for a client certificate.
+    std::shared_ptr<X509> refused_certificate;  // The server or CA certificate that failed verification.
   };
   struct Callbacks;
 

@@ -15,9 +15,10 @@ Wakeup::Wakeup() : fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) { WW_ASSERT(fd_
 Wakeup::~Wakeup() { ::close(fd_); }
 
 void Wakeup::notify() const {
-  const int saved = errno;  // of the code that a signal has interrupted
+  const int saved = errno;  // Preserve errno, because this may run in a signal handler.
   const std::uint64_t one = 1;
-  [[maybe_unused]] const auto written = ::write(fd_, &one, sizeof one);  // fails only while it is readable anyway
+  // The result is ignored, because the write fails only if the eventfd is already readable.
+  [[maybe_unused]] const auto written = ::write(fd_, &one, sizeof one);
   errno = saved;
 }
 

@@ -1,4 +1,5 @@
-// Wakes a thread that waits for a socket, for its stop or another request. Any thread and any signal handler may notify.
+// Wakes a thread that is waiting for a socket, so that it can stop or handle another request. notify() may be called
+// from any thread and from a signal handler.
 #pragma once
 
 namespace whitewater::client {
@@ -10,7 +11,7 @@ class Wakeup {
   Wakeup(const Wakeup&) = delete;
   Wakeup& operator=(const Wakeup&) = delete;
 
-  // Readable from notify() until clear().
+  // Returns a descriptor that is readable from a call of notify() until the next call of clear().
   [[nodiscard]] int fd() const { return fd_; }
   void notify() const;
   void clear() const;

@@ -1,4 +1,5 @@
-// The commands for daily work with keys. commands.cpp has their rows. They block the calling thread, and return the exit code.
+// The commands `del`, `ls`, `edit`, `export` and `import`, which commands.cpp registers. Each function blocks the
+// calling thread and returns the exit code.
 #pragma once
 
 #include "cli/command.hpp"

@@ -1,4 +1,5 @@
-// `whitewater del`. On a terminal it asks before it deletes several keys, and prints the command that undoes it.
+// `whitewater del`. On a terminal, it asks for confirmation before it deletes several keys, and it prints the command
+// that undoes the deletion.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -16,7 +17,8 @@ namespace {
 
 constexpr std::int64_t previewed_keys = 10;
 
-// Shows what `deletion` would delete, for --dry-run or for the question. An exit code ends the command.
+// Shows what `deletion` would delete, either for --dry-run or to ask for confirmation. Returns an exit code if the
+// command should end, or nullopt if the deletion should proceed.
 std::optional<int> preview(const Line& line, const client::Target& target,
                            const etcdserverpb::DeleteRangeRequest& deletion) {
   etcdserverpb::RangeRequest request;
@@ -27,7 +29,7 @@ std::optional<int> preview(const Line& line, const client::Target& target,
   const bool is_dry = line.is_on("--dry-run");
   client::Outcome outcome = call(target, reading("/etcdserverpb.KV/Range"), request);
   Console console;
-  // A user may be allowed to delete keys, but not to read them.
+  // If the read is refused, ask without a preview, because a user may be allowed to delete keys but not to read them.
   if (outcome.fate == client::Fate::refused && !is_dry) {
     console.note("the keys cannot be counted: " + outcome.problem);
     return console.confirms("Delete them?") ? std::nullopt : std::optional<int>(CliExit::not_found);
@@ -60,7 +62,7 @@ int delete_keys(const Line& line) {
   if (!print(format_answer(line.output, response, body))) return CliExit::failure;
   if (response.deleted() == 0) return CliExit::not_found;
   if (::isatty(STDERR_FILENO) != 1) return CliExit::ok;
-  // The selection is there for a user who may not read all keys.
+  // Name the key or prefix in the printed undo command, so that it also works for a user who may not read all keys.
   const bool is_named = request.range_end().empty() || line.is_on("--prefix");
   Console().say(fmt::format("To undo it: whitewater undo{} --revision {}{}\n",
                             is_named ? " " + selection_of_key(line.words[0], line.is_on("--prefix")) : "",

@@ -1,4 +1,5 @@
-// `whitewater edit`: opens a value in the user's editor, and writes it back only if nobody has changed the key meanwhile.
+// `whitewater edit` opens a value in the user's editor, and writes it back only if nobody has changed the key
+// meanwhile.
 #include <fmt/format.h>
 
 #include <cstdlib>
@@ -39,7 +40,8 @@ int edit_and_write(const Line& line, undo::Cluster& cluster, undo::Difference st
   if (file->size_bytes() > input_bytes_max) file->refuse("holds more than 16 MiB");
   std::string value;
   file->read(0, file->size_bytes(), value);
-  // Most editors end the last line, which would change a value such as a password.
+  // Remove the final newline unless the old value had one. Most editors add it, which would corrupt a value such as a
+  // password.
   if (value.ends_with('\n') && !old_value.ends_with('\n'))
     value.resize(value.size() - (value.ends_with("\r\n") ? 2 : 1));
   if (value == old_value || value.empty()) {

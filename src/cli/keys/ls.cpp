@@ -1,4 +1,5 @@
-// `whitewater ls`: the keys below a prefix, summed up at each slash. It reads names and counts, and no values.
+// `whitewater ls` lists the keys under a prefix, grouped into folders at each slash. It reads key names and counts, but
+// no values.
 #include <fmt/format.h>
 
 #include <boost/json/serialize.hpp>
@@ -19,7 +20,8 @@ namespace {
 
 constexpr std::int64_t listed_page_min = 16;
 constexpr std::int64_t listed_page_max = 16'384;
-// Each size takes a request, so a long list gets only some.
+// The time limit for fetching sizes. Each size needs its own request, so a long listing shows sizes for only some
+// entries.
 constexpr auto sizing_time_max = std::chrono::seconds(2);
 
 struct Entry {
@@ -27,7 +29,7 @@ struct Entry {
   std::size_t level = 0;
   bool is_folder = false;
   std::int64_t keys = 0;
-  std::optional<std::int64_t> bytes{};  // of the keys and their values
+  std::optional<std::int64_t> bytes{};  // The total size of the entry's keys and values, if it is known.
 };
 
 // Adds `key` and its parent folders to `entries`, down to `depth` levels. `open` holds the indexes of the previous key's parents.
@@ -60,7 +62,7 @@ std::vector<Entry> list_entries(undo::Cluster& cluster, const std::string& prefi
   undo::KeyRange rest{prefix, base::end_of_prefix(prefix)};
   for (std::int64_t limit = listed_page_min;;) {
     const auto page = ask(rest, limit);
-    // A leading slash belongs to the name of the first folder.
+    // Look for slashes from position 1 at the earliest, because a leading slash is part of the first folder's name.
     for (const auto& pair : page.kvs())
       add_key(entries, open, pair.key(), std::max<std::size_t>(prefix.size(), 1), depth);
     cluster.observer().on_count("listing", entries.size(), 0);
@@ -87,7 +89,8 @@ void add_sizes(undo::Cluster& cluster, std::vector<Entry>& entries) {
       entry.bytes = top->keys->total.alive.bytes;
     }
   }
-  // The size of the key `app` still includes those of the key `app2` and of the folder `app/`, which follow it.
+  // The sizes were fetched by prefix, so the size of the key `app` still includes the key `app2` and the folder `app/`.
+  // Subtract such entries, which directly follow the key in the list.
   for (auto key = entries.rbegin(); key != entries.rend(); ++key) {
     for (auto next = key.base(); !key->is_folder && next != entries.end() && next->path.starts_with(key->path);
          ++next) {
@@ -119,7 +122,7 @@ int list_keys(const Line& line) {
   Console console;
   undo::Cluster cluster(connect(line), prefix, console.observer());
   std::vector<Entry> entries = list_entries(cluster, prefix, depth);
-  // `ls /config` means /config/ where no other key begins so.
+  // Treat `ls /config` as `ls /config/` if all keys that start with `/config` are inside that folder.
   if (!entries.empty() && entries.front().path == prefix + "/" && entries.back().path.starts_with(prefix + "/"))
     entries = list_entries(cluster, prefix + "/", depth);
   if (!cluster.is_etcd()) add_sizes(cluster, entries);

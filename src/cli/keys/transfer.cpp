@@ -1,4 +1,5 @@
-// `whitewater export` and `import`: keys with their values as a text file (undo/key_file.hpp).
+// `whitewater export` and `whitewater import`, which write and read keys and their values as a text file
+// (undo/key_file.hpp).
 #include <fmt/format.h>
 
 #include <filesystem>
@@ -42,7 +43,7 @@ int export_keys(const Line& line) {
   std::vector<undo::State::Wanted> wanted;
   for (const auto& [key, id] : listed) wanted.push_back({key, id, wanted.size()});
 
-  // Nothing is printed before all is read, so that a failure leaves no file that looks complete.
+  // Read all keys before printing any, so that a failure does not leave a partial file that looks complete.
   const bool is_json = line.output == Output::json;
   Words entries(wanted.size());
   Words leased;

@@ -1,5 +1,6 @@
-// The commands `history`, `diff` and `undo`, each in a file of its own. commands.cpp has their rows, and src/undo does their
-// work. They block the calling thread, and return the exit code. A failure leaves as base::FatalError.
+// The commands `history`, `diff` and `undo`, each in its own file. commands.cpp registers them, and src/undo contains
+// their logic. Each function blocks the calling thread and returns the exit code. It throws base::FatalError on
+// failure.
 #pragma once
 
 #include "cli/command.hpp"

@@ -1,4 +1,5 @@
-// `whitewater diff`: the keys that differ between two points, with a unified diff for texts and the sizes of other values.
+// `whitewater diff` lists the keys that differ between two revisions or times. It prints a unified diff for text
+// values, and only the sizes for binary values.
 #include <fmt/format.h>
 
 #include <boost/json/serialize.hpp>
@@ -16,7 +17,8 @@ namespace {
 using undo::Difference;
 using undo::Side;
 
-// Of the texts that are in memory together. A backup is read once for each such page.
+// The limit on the total size of the text values that are held in memory at once. The diff is printed in pages of this
+// size, and a backup is read once per page.
 constexpr std::size_t page_text_bytes = 64UL << 20;
 
 bool is_of_texts(const Difference& one) {
@@ -117,7 +119,8 @@ class DiffReport {
   std::array<std::uint64_t, undo::kind_count> counts_{};
 };
 
-// Without a point it is the live cluster, also beside the backup of another one.
+// Returns the later of the two states to compare. Without --until (`point`), this is the current state of the live
+// cluster, even if the backup is from another cluster. If the cluster is unreachable, it is the end of the backup.
 undo::Past state_until(const UndoSession& session, const std::optional<undo::Point>& point) {
   undo::Cluster* cluster = session.cluster();
   if (point || cluster == nullptr) return session.sources().state_at(point.value_or(undo::EndOfBackup{}));
@@ -143,7 +146,7 @@ int show_diff(const Line& line) {
     const auto note_text = [](const Difference&, Side& side, std::string_view value) {
       side.is_text = base::is_text(value);
     };
-    // Both states are of the cluster, or both are of the backup.
+    // This is true if both states come from the cluster, or both come from the backup.
     const bool is_one_source = (since.lineage == undo::Lineage::same) == (until.lineage == undo::Lineage::same);
     found =
         compare({*since.state, *until.state, is_one_source ? undo::Lineage::same : undo::Lineage::unknown, note_text},

@@ -1,5 +1,5 @@
-// `whitewater history`: the last changes of a selection or all of them, their sums, their bursts, and the
-// commands that take them back.
+// `whitewater history` lists the latest changes of the selected keys, or all of their changes. It also prints totals,
+// bursts of changes, and the commands that undo them.
 #include <fmt/format.h>
 
 #include <boost/json/array.hpp>
@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t patched_bytes_max = 256UL << 20;
 
-// "4,812 deletes in 3 s from revision 90,211 at 2026-03-01T14:05:00.250Z"
+// Describes a series of changes, such as "4,812 deletes in 3 s from revision 90,211 at 2026-03-01T14:05:00.250Z".
 std::string describe_stretch(const undo::Stretch& stretch) {
   constexpr std::array<const char*, undo::kind_count> nouns{"new key", "overwrite", "delete"};
   const auto revision_text = [](kv::Revision revision) { return with_commas(static_cast<std::uint64_t>(revision)); };
@@ -111,7 +111,8 @@ class HistoryReport {
                         has_times_ ? fmt::format("{:<26}", time) : "", kind, size, key);
   }
 
-  // Returns the values that the kept keys had at `revision`. A key that did not exist counts as empty.
+  // Returns the value at `revision` of each key that has a change in `kept_`. A key that did not exist gets an empty
+  // value.
   [[nodiscard]] Values values_at(const undo::Sources& sources, kv::Revision revision) const {
     Values values;
     for (const undo::KeptChange& kept : kept_) values[std::string(kept.get().key)] = "";
@@ -214,9 +215,9 @@ class HistoryReport {
   bool lists_all_;
   bool has_times_;
   std::size_t revision_width_;
-  std::string out_;  // not printed yet
+  std::string out_;  // The output that has not been printed yet.
   undo::Tally tally_;
-  std::deque<undo::KeptChange> kept_;  // not listed yet
+  std::deque<undo::KeptChange> kept_;  // The changes that are held back until finish() lists them.
   std::size_t kept_bytes_ = 0;
   std::uint64_t count_ = 0;
   std::uint64_t listed_ = 0;

@@ -1,4 +1,4 @@
-// The plan of an undo or an import and what became of it, as text and as JSON. Pure.
+// Formats the plan and the result of `undo` or `import`, as text or as JSON. Does no I/O.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -9,9 +9,9 @@ namespace whitewater::cli {
 
 enum class Purpose : std::uint8_t { point, revisions, import, resume, take_back };
 
-// At most `listed_max` keys of each list are named.
+// Returns the plan as text. For each group of keys, it lists at most `listed_max` names.
 [[nodiscard]] std::string format_plan(const undo::Plan& plan, std::size_t listed_max, Purpose purpose);
-// Their number, `why`, and their names.
+// Describes keys that are skipped: their count, the reason `why`, and up to `listed_max` of their names.
 [[nodiscard]] std::string format_left(const std::vector<std::string>& keys, std::string_view why,
                                       std::size_t listed_max);
 

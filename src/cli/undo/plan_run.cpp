@@ -18,7 +18,8 @@ namespace whitewater::cli {
 
 namespace fs = std::filesystem;
 
-// The file of a plan that is not confirmed yet. It has one name in its folder, so the next undo reuses what a kill has left.
+// The file of a plan that the user has not confirmed yet. It always has the same name in its folder, so the next undo
+// reuses a file that a killed process left behind.
 class PlanRun::Draft {
  public:
   explicit Draft(const std::string& folder) : folder_(fs::absolute(folder).lexically_normal()) {
@@ -30,7 +31,8 @@ class PlanRun::Draft {
   }
 
   [[nodiscard]] undo::PlanWriter& writer() { return writer_; }
-  // Returns the path. It replaces no earlier plan, whatever the clock says.
+  // Renames the draft to its final, timestamped name and returns the path. It never overwrites an earlier plan, even if
+  // the clock is wrong.
   [[nodiscard]] std::string keep() {
     std::string path;
     for (backup::Time time = time_of_day(); path.empty() || fs::exists(path); time += std::chrono::milliseconds(1))
@@ -88,12 +90,13 @@ int PlanRun::run(undo::Cluster& cluster, undo::Plan plan, const Heading& heading
   const std::optional<int> early = present(cluster, heading);
   const int exit = early ? *early : write(cluster, heading.purpose == Purpose::take_back);
   if (line_.output == Output::json) console_.report(serialize(json_) + "\n");
-  // Skipping a leased key makes the exit code 1, except with --to: locks and events always change between a point and now.
+  // Skipping a key with a lease makes the exit code 1. With --to it does not, because leased keys such as locks and
+  // events always differ between a past revision and now.
   return exit == CliExit::ok && heading.purpose != Purpose::point && !plan_.leased.empty() ? CliExit::not_found : exit;
 }
 
 std::optional<int> PlanRun::present(undo::Cluster& cluster, const Heading& heading) {
-  // The JSON of the plan is built only on request, because with --all it holds an object for each key.
+  // Build the plan's JSON only for --output json, because with --all it contains an object for every key.
   if (line_.output == Output::json) json_["plan"] = json_of_plan(plan_, listed_max_);
   json_.insert({{"revision", heading.revision},
                 {"written", 0},

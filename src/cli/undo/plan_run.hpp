@@ -1,9 +1,10 @@
-// PlanRun: what `undo` and `import` do with a plan, in the order that makes a stop at any moment harmless.
-//   1. While the caller plans, both values of each key go into a draft. A compaction or the end of the backup matters no more.
-//   2. Show the plan, look for what would stop it, and ask.
-//   3. Make the draft durable under its own name, and print the commands that finish it and take it back.
-//   4. Write, from that file.
-// Blocks the calling thread.
+// PlanRun executes the plan of `undo` or `import`. The order of its steps makes it safe to interrupt at any moment:
+//   1. While the caller builds the plan, the old and new value of each key are saved in a draft file. From then on, the
+//      plan depends neither on the cluster's history, which may be compacted, nor on the backup.
+//   2. PlanRun shows the plan, checks for anything that would prevent it, and asks for confirmation.
+//   3. It makes the draft durable under its final name, and prints the commands that resume and revert the plan.
+//   4. It writes the keys, with the values from that file.
+// The class blocks the calling thread.
 #pragma once
 
 #include "cli/undo/plan_report.hpp"
@@ -17,31 +18,33 @@ namespace whitewater::cli {
 
 class PlanRun {
  public:
-  // Throws WrongLine.
+  // Reads the plan flags of `line`, and throws WrongLine if one of them is invalid.
   PlanRun(const Line& line, Console& console);
   ~PlanRun();
 
-  // Step 1. A second call drops what the first one has saved.
+  // Starts the draft file of the plan (step 1), and returns the function that saves a value in it. Calling this again
+  // discards the previous draft.
   [[nodiscard]] undo::SaveValue begin_draft();
 
   struct Heading {
     Purpose purpose = Purpose::point;
     std::string title;
-    kv::Revision revision = 0;  // whose state the keys return to; of an import, the one before it
-    std::string remarks{};      // lines below the plan
+    // The revision whose state the keys return to. For an import, it is the revision before the import.
+    kv::Revision revision = 0;
+    std::string remarks{};  // Additional lines to print below the plan.
   };
-  // Does the steps 2 to 4, and returns the exit code.
+  // Shows the plan, asks for confirmation, saves the plan and writes the keys (steps 2 to 4). Returns the exit code.
   [[nodiscard]] int run(undo::Cluster& cluster, undo::Plan plan, const Heading& heading);
 
  private:
   class Draft;
 
-  // Step 2. An exit code ends the command.
+  // Shows the plan and asks for confirmation (step 2). Returns an exit code if the command should end without writing.
   [[nodiscard]] std::optional<int> present(undo::Cluster& cluster, const Heading& heading);
-  // Steps 3 and 4.
+  // Saves the plan durably and writes its keys (steps 3 and 4). Returns the exit code.
   [[nodiscard]] int write(undo::Cluster& cluster, bool is_back);
   [[nodiscard]] int report(const undo::Written& written);
-  // With JSON, standard output has nothing else.
+  // Prints text for the user. With --output json it goes to standard error, so that standard output has only the JSON.
   void tell(const std::string& text) { line_.output == Output::json ? console_.say(text) : console_.report(text); }
 
   const Line& line_;

@@ -20,7 +20,7 @@ namespace whitewater::cli {
 namespace {
 
 undo::Pattern read_pattern(const Line& line, const std::string& name, const std::string& text) {
-  // An unset variable of the shell must not select everything.
+  // Reject an empty selection without --prefix, so that an unset shell variable does not select all keys.
   if (text.empty() && !line.is_on("--prefix")) throw WrongLine{name + " is empty; --prefix '' means all keys"};
   if (text.find("**") != std::string::npos)
     throw WrongLine{name + ": there is no **. A * stands for one level, and a / at the end for all below"};
@@ -44,7 +44,7 @@ undo::Pattern read_namespace(const Line& line) {
   return undo::Pattern::of_namespace(root.ends_with('/') ? root : root + "/", name);
 }
 
-// Returns those of `flags` that the line has, each with its value and a blank before it.
+// Returns each of `flags` that was given in `line`, as " --flag value" with the value quoted for a shell.
 std::string repeat_flags(const Line& line, std::initializer_list<const char*> flags) {
   std::string text;
   for (const char* flag : flags) {
@@ -98,7 +98,7 @@ Flags source_flags() {
 }
 
 int run_stoppable(int (*work)(const Line&), const Line& line) {
-  // Under nohup the signal stays ignored.
+  // Treat SIGHUP like SIGTERM, unless it is already ignored, as it is under nohup.
   if (std::signal(SIGHUP, [](int) { (void)std::raise(SIGTERM); }) == SIG_IGN) (void)std::signal(SIGHUP, SIG_IGN);
   try {
     return run_long_work([&] { return work(line); });
@@ -117,7 +117,8 @@ undo::Selection read_selection(const Line& line, Unselected unselected) {
   for (const std::string& word : line.value("--exclude").list)
     selection.excluded.push_back(read_pattern(line, "--exclude", word));
   if (line.has("--namespace")) selection.included.push_back(read_namespace(line));
-  // In `/app/ --exclude /app/a/ /app/b/` the last word is a selection, although it was hardly meant as one.
+  // Catch a likely mistake in commands that write. In `/app/ --exclude /app/a/ /app/b/`, the last word is parsed as a
+  // selection, although the user probably meant to exclude it.
   for (std::size_t i = 1; i < line.words.size() && !selection.excluded.empty() && line.values.contains("--yes"); ++i) {
     if (line.words[i].find('*') == std::string::npos && selection.included.front().matches(line.words[i]))
       throw WrongLine{quote(line.words[i]) + " is selected twice. To leave it out, write --exclude before it"};

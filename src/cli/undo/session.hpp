@@ -1,5 +1,6 @@
-// What the commands on selections of keys begin with: the selection and the points of their line, the terminal, and the
-// sources. Blocks the calling thread.
+// Shared setup for the commands that work on a selection of keys, such as `history`, `diff` and `undo`. It parses
+// selections and points in time, handles terminal output, and opens the cluster and the backup. It blocks the calling
+// thread.
 #pragma once
 
 #include "cli/long_work.hpp"
@@ -7,23 +8,24 @@
 
 namespace whitewater::cli {
 
-// Adds the flags of a selection and of the client to a command.
+// Returns `command` with the SELECTION argument, the selection flags and the client flags added.
 [[nodiscard]] Command selecting_command(Command command);
 // Returns the flags that name a backup.
 [[nodiscard]] Flags source_flags();
-// Runs a command that a signal or a hang-up stops in good order. Returns its exit code.
+// Runs `work` so that SIGINT, SIGTERM and SIGHUP stop it cleanly. Returns its exit code.
 [[nodiscard]] int run_stoppable(int (*work)(const Line&), const Line& line);
 template <int (*work)(const Line&)>
 int stoppable(const Line& line) {
   return run_stoppable(work, line);
 }
 
-// What a line without a selection means.
+// What it means if the command line selects no keys: either a usage error, or that all keys are selected.
 enum class Unselected : std::uint8_t { wrong_line, all_keys };
-// Both throw WrongLine. Nothing: the flag is not given.
+// These two functions throw WrongLine for invalid arguments. read_point() returns nullopt if `flag` was not given.
 [[nodiscard]] undo::Selection read_selection(const Line& line, Unselected unselected = Unselected::wrong_line);
 [[nodiscard]] std::optional<undo::Point> read_point(const Line& line, std::string_view flag);
-// Returns the flags by which this command has reached the cluster, but no password, each with a blank before it.
+// Returns the connection flags of `line`, for use in a suggested follow-up command. The password is omitted, and each
+// flag is preceded by a space.
 [[nodiscard]] std::string connection_flags(const Line& line);
 // Returns the `undo` command for `span` and the selection of `line`. A span of several revisions is limited to changes of kind `only`.
 [[nodiscard]] std::string revert_command(const Line& line, undo::Span span, undo::Kind only = undo::Kind::deleted);
@@ -31,22 +33,24 @@ enum class Unselected : std::uint8_t { wrong_line, all_keys };
 // Long output is printed in pieces of this size.
 inline constexpr std::size_t printed_at_once_bytes = 64UL << 10;
 
-// Whoever read the output has gone, as `head` does. That is not worth a message.
+// Thrown when the reader of standard output has closed the pipe, as `head` does. The command then exits without a
+// message.
 struct OutputClosed {};
 
-// Keeps progress and notes out of each other's way, and out of the output's.
+// Prints a command's output, notes and progress. It erases the progress line before other text, so that they do not
+// mix.
 class Console {
  public:
   Console();
 
   [[nodiscard]] const undo::Observer& observer() const { return observer_; }
-  // To standard output. Throws where that fails.
+  // Writes `text` to standard output. Throws OutputClosed or base::FatalError if that fails.
   void print(const std::string& text);
-  // Prints a report that must not get lost: to standard error if standard output is closed.
+  // Prints text that must not be lost. It goes to standard output, or to standard error if that fails.
   void report(const std::string& text);
-  // Asks on standard error, and returns whether the answer is yes.
+  // Prints `question` to standard error, and returns whether the user answers yes.
   [[nodiscard]] bool confirms(const std::string& question);
-  // Both go to standard error, a note with the program's name before it.
+  // say() and note() write to standard error. note() adds the program's name and a newline.
   void say(const std::string& text);
   void note(const std::string& text) { say("whitewater: " + text + "\n"); }
 
@@ -60,7 +64,7 @@ class UndoSession {
   enum class Needs : std::uint8_t { cluster, cluster_or_backup };
   UndoSession(const Line& line, const undo::Selection& selection, Needs needs, Console& console);
 
-  // Null: it does not answer, and the backup is read alone.
+  // Returns the live cluster, or null if it is unreachable and only the backup is read.
   [[nodiscard]] undo::Cluster* cluster() const { return cluster_.get(); }
   [[nodiscard]] const undo::Sources& sources() const { return *sources_; }
 
@@ -69,10 +73,11 @@ class UndoSession {
   std::unique_ptr<undo::Sources> sources_;
 };
 
-// Does `work` once more if a compaction removes the history that it reads. It then finds the backup, or says what is missing.
+// Runs `work`, and runs it once more if it fails because the history that it reads was compacted. The second run then
+// falls back to the backup, or reports what is missing.
 void despite_compaction(const std::function<void()>& work);
 
-// Returns "2026-03-01 14:05:00+01:00, 10 min ago", in the zone of the point that was `typed`.
+// Formats `time` like "2026-03-01 14:05:00+01:00, 10 min ago". It uses the time zone of `typed`, the user's argument.
 [[nodiscard]] std::string describe_time(backup::Time time, std::string_view typed);
 
 }  // namespace whitewater::cli

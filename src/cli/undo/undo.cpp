@@ -1,4 +1,5 @@
-// `whitewater undo`: plans the way back to a point, the revert of some revisions, or the rest of a saved plan.
+// `whitewater undo` builds and runs a plan. The plan restores keys to an earlier state, reverts given revisions, or
+// resumes or reverts a saved plan.
 #include <fmt/format.h>
 
 #include <set>
@@ -14,7 +15,7 @@
 namespace whitewater::cli {
 namespace {
 
-// An undo to a point looks through so many later revisions at most, because that takes time and loads the cluster.
+// `undo --to` scans at most this many revisions after the target, because the scan takes time and loads the cluster.
 constexpr kv::Revision searched_max = 50'000;
 
 void refuse_beside(const Line& line, const std::string& flag, std::initializer_list<const char*> others,
@@ -24,8 +25,9 @@ void refuse_beside(const Line& line, const std::string& flag, std::initializer_l
   }
 }
 
-// Reads the changes from `point` on, and records in `plan` the keys that were written and then deleted, whose writes it does not
-// restore. Returns advice for the user about these keys, and about an empty plan whose `point` may be one revision too late.
+// Reads the changes from the target revision `point` on. Records in `plan` the keys that were written and then deleted
+// after it, because the plan does not restore those writes. Returns advice for the user about these keys, and about an
+// empty plan whose `point` may be one revision too late.
 std::string remark_on_changes(const Line& line, const undo::Sources& sources, kv::Revision point, undo::Plan& plan) {
   std::set<std::string> written;
   std::set<std::string> lost;
@@ -44,7 +46,8 @@ std::string remark_on_changes(const Line& line, const undo::Sources& sources, kv
   std::string text;
   if (plan.steps.empty() && may_be_late)
     text = "  If the point's own revision was the mistake: " + revert_command(line, {point - 1, point}) + "\n";
-  // A deleted object of Kubernetes may have been marked as terminating just before.
+  // With --namespace, do not suggest restoring keys as they were when deleted, because Kubernetes may have marked an
+  // object as terminating just before deleting it.
   if (!lost.empty() && !line.has("--namespace"))
     text += "  To get them as they were deleted, run instead: " + revert_command(line, deletes) + "\n";
   if (span.until < sources.last_revision() || (!gaps.empty() && gaps.back().until > point))
@@ -119,7 +122,8 @@ int undo_revisions(const Line& line, Console& console, PlanRun& run) {
     });
     if (!gaps.empty()) throw undo::Refusal(fmt::format("no source holds revision {}. Use --to", gaps.front().until));
     if (cluster.has_guessed_an_end()) throw undo::Refusal("without gRPC, this user may have missed changes. Use --to");
-    // A pattern is no typing error just because its keys have not changed in these revisions.
+    // A pattern that matches no change in these revisions is not necessarily a typo. So also match the patterns against
+    // the current and the earlier keys before reporting them as unmatched.
     const auto present = cluster.state_at(0);
     for (const undo::State* state : {present.get(), before.state.get()}) {
       if (!coverage.unmatched().empty())

@@ -1,4 +1,5 @@
-// The words and the JSON that the commands on selections of keys share. Pure.
+// Text and JSON formatting that the commands on selections of keys share, such as `history`, `diff` and `undo`. Does no
+// I/O.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -7,19 +8,19 @@
 
 namespace whitewater::cli {
 
-// Lists are cut off here, unless --all is given.
+// The maximum number of keys or changes that a list shows, unless --all is given.
 inline constexpr std::size_t listed_keys_max = 20;
 
-// "4,812"
+// Formats a number with thousands separators, such as "4,812".
 [[nodiscard]] std::string with_commas(std::uint64_t number);
-// "1 key", "4,812 keys"
+// Formats a count with its noun in singular or plural, such as "1 key" or "4,812 keys".
 [[nodiscard]] std::string count_of(std::uint64_t count, std::string_view noun);
-// "3 s", "12 min", "5 h"
+// Formats a duration in a single coarse unit, such as "3 s", "12 min" or "5 h".
 [[nodiscard]] std::string describe_duration(std::chrono::milliseconds duration);
 [[nodiscard]] const char* name_of(undo::Kind kind);
-// As text, and exactly.
+// Returns a JSON object with the key both as readable text ("key") and as its exact bytes ("key_base64").
 [[nodiscard]] boost::json::object json_of_key(std::string_view key);
-// So that a shell takes it as one word.
+// Quotes `text` if necessary, so that a shell reads it as one word.
 [[nodiscard]] std::string shell_word(std::string_view text);
 // Returns the shell-quoted arguments that select exactly this key, or this prefix.
 [[nodiscard]] std::string selection_of_key(std::string_view key, bool is_prefix = false);
