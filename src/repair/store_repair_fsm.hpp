@@ -77,8 +77,8 @@ class StoreRepairFsm {
     std::unique_ptr<StoreCopy> copy;
     std::uint64_t store_bytes = 0;
     bool needs_proof = false;
-    // The polling round in which the attempt began. A comparison result from that round is ignored, because it may come
-    // from an earlier process.
+    // The polling round in which the attempt began. A Proof that was reported in that round is ignored, because it may
+    // be left over from an earlier run.
     std::uint64_t round = 0;
     Proof proof = Proof::none;
     bool has_room = false;
