@@ -43,7 +43,7 @@ struct Login {
 
 struct Endpoint {
   base::HostPort address;
-  std::optional<TlsSettings> tls;          // The TLS settings, or nullopt for a connection without a client's TLS.
+  std::optional<TlsSettings> tls;  // The TLS settings. If this and `member` are unset, the connection is plaintext.
   std::optional<MemberSettings> member{};  // The members' credentials. If set, they are used instead of `tls`.
   std::optional<Login> login{};
   // Whether API methods are called over gRPC instead of JSON. If so, the body of a successful response is protobuf.

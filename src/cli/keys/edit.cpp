@@ -17,8 +17,8 @@
 namespace whitewater::cli {
 namespace {
 
-// Returns the path of a new file with the value, in a folder that only this user can open. The file has the key's extension,
-// so that the editor can choose its syntax highlighting.
+// Writes `value` to a new temporary file and returns its path. Only this user can open the file's folder. The file has
+// the key's extension, so that the editor can choose its syntax highlighting.
 std::filesystem::path make_edited_file(const std::string& key, std::string_view value) {
   std::string folder = std::filesystem::temp_directory_path() / "whitewater-edit-XXXXXX";
   if (::mkdtemp(folder.data()) == nullptr)
@@ -30,7 +30,8 @@ std::filesystem::path make_edited_file(const std::string& key, std::string_view 
   return file.path();
 }
 
-// Runs the editor, writes the result, and returns the exit code. Throws base::FatalError if the editor or the write fails.
+// Runs the editor, writes the edited value to the cluster, and returns the exit code. Throws base::FatalError if the
+// editor or the write fails.
 int edit_and_write(const Line& line, undo::Cluster& cluster, undo::Difference step, const std::string& old_value,
                    const std::string& path, Console& console) {
   const ChildEnd end = run_child({"sh", "-c", R"(eval "${VISUAL:-${EDITOR:-vi}}" '"$1"')", "editor", path}, {}, true);

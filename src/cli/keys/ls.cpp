@@ -32,7 +32,8 @@ struct Entry {
   std::optional<std::int64_t> bytes{};  // The total size of the entry's keys and values, if it is known.
 };
 
-// Adds `key` and its parent folders to `entries`, down to `depth` levels. `open` holds the indexes of the previous key's parents.
+// Adds `key` and its parent folders to `entries`, down to `depth` levels. `open` holds the positions in `entries` of
+// the previous key's parent folders.
 void add_key(std::vector<Entry>& entries, std::vector<std::size_t>& open, const std::string& key,
              std::size_t prefix_bytes, std::size_t depth) {
   while (!open.empty() && !key.starts_with(entries[open.back()].path)) open.pop_back();
@@ -46,7 +47,8 @@ void add_key(std::vector<Entry>& entries, std::vector<std::size_t>& open, const 
   if (open.size() < depth) entries.push_back({key, open.size(), false, 1});
 }
 
-// Reads the keys in pages. If a page ends inside a folder at the deepest level, the remaining keys there are counted, not fetched.
+// Lists the keys under `prefix`, reading them in pages. If a page ends inside a folder at the deepest listed level, the
+// remaining keys of that folder are only counted, not fetched.
 std::vector<Entry> list_entries(undo::Cluster& cluster, const std::string& prefix, std::size_t depth) {
   const auto ask = [&](const undo::KeyRange& range, std::int64_t limit) {
     etcdserverpb::RangeRequest request;
@@ -78,7 +80,8 @@ std::vector<Entry> list_entries(undo::Cluster& cluster, const std::string& prefi
   }
 }
 
-// etcd's API cannot report a size without sending the value. So the sizes come from Whitewater's `top` page, which sums up a prefix.
+// Adds the size to each entry. etcd's API cannot report a size without sending the value, so the sizes come from
+// Whitewater's `top` report, which has the total for a prefix.
 void add_sizes(undo::Cluster& cluster, std::vector<Entry>& entries) {
   const auto deadline = Clock::now() + sizing_time_max;
   for (const bool is_for_folders : {true, false}) {

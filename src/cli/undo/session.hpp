@@ -27,7 +27,8 @@ enum class Unselected : std::uint8_t { wrong_line, all_keys };
 // Returns the connection flags of `line`, for use in a suggested follow-up command. The password is omitted, and each
 // flag is preceded by a space.
 [[nodiscard]] std::string connection_flags(const Line& line);
-// Returns the `undo` command for `span` and the selection of `line`. A span of several revisions is limited to changes of kind `only`.
+// Returns the `whitewater undo` command line that reverts the revisions in `span` for the keys that `line` selects. If
+// `span` has several revisions, the command reverts only changes of the kind `only`.
 [[nodiscard]] std::string revert_command(const Line& line, undo::Span span, undo::Kind only = undo::Kind::deleted);
 
 // Long output is printed in pieces of this size.
