@@ -20,10 +20,9 @@ inline constexpr std::string_view start_empty_body = "start empty\n";
 struct RestoreState {
   enum class Phase : std::uint8_t { not_waiting, waiting, restored, member };
   Phase phase = Phase::not_waiting;
-  // `origin` is the hash that identifies the restored data. `founders` is the number of initial members that this
-  // member waits for, or zero if no number is stated. With the query "founders=1", the response contains only that
-  // number.
-  std::string origin;
+  std::string origin;  // The hash that identifies the restored data.
+  // The number of initial members that this member waits for, or zero if no number is configured. With the query
+  // "founders=1", the response contains only this number.
   std::uint64_t founders = 0;
 };
 

@@ -14,8 +14,8 @@ namespace whitewater::cli {
 
 enum class CheckResult : std::uint8_t {
   running,  // The member is still checking or repairing its data, or it is unreachable and may come back.
-  whole,
-  mended,
+  whole,    // The member's data is intact.
+  mended,   // The check found damage, and the member has repaired it.
   damaged,  // The member has damaged data, and needs an operator to fix it.
   partial,  // The member's checksums are correct, but not all of its records were compared with other members.
   unchecked,

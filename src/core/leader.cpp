@@ -219,7 +219,8 @@ void Node::append_configuration(RequestId request, const Configuration& configur
                  SharedBytes(encode(configuration))});
   awaited_by_all_ = log_.last_index();
   refresh_progress();
-  maybe_finish_read_round();  // it may wait only for members that are asked no more
+  // A pending read round may be waiting only for members that the new configuration no longer needs.
+  maybe_finish_read_round();
 }
 
 // Leaves a joint configuration as soon as it is committed, even if an earlier leader started it (thesis §4.3). Nothing

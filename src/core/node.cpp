@@ -242,7 +242,8 @@ void Node::set_term(Term term) {
 void Node::become_follower(Term term, NodeId leader) {
   if (role_ == Role::leader) {
     note_acknowledged();
-    promised_ = {};  // its own disk alone is no majority
+    // As a follower, this member must not count its own earlier promise as the leader's copy of an entry.
+    promised_ = {};
     for (const ReadRequest& read : reads_.take_all()) {
       if (read.origin == options_.id) {
         output_.reads.push_back({read.tag, std::nullopt});

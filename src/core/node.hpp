@@ -560,9 +560,8 @@ class Node {
   Index known_committed_;
   Index applied_;               // The index of the last entry that was returned in Output::committed.
   bool is_apply_busy_ = false;  // True if the owner is still applying entries from an earlier Output.
-  std::vector<ConfigurationAt>
-      // The committed configuration, followed by one element for each uncommitted configuration entry in the log.
-      configurations_;
+  // The committed configuration, followed by one element for each uncommitted configuration entry in the log.
+  std::vector<ConfigurationAt> configurations_;
 
   bool is_store_damaged_ = false;
   bool has_lone_damage_ = false;

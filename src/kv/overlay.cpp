@@ -132,7 +132,7 @@ void RecordOverlay::for_each_after(RecordId after, const std::function<bool(Reco
   // Otherwise advance `after` with each record, so that no record is visited in both the backend and the overlay.
   if (after < RecordId{backend_.meta().current, record_sub_meta}) {
     const auto visit_persisted = [&](RecordId id, std::string_view bytes) {
-      after = id;  // a group that is being written may be in both
+      after = id;
       return is_wanted = visit(id, bytes);
     };
     read_noting_damage(backend_, [&] { backend_.for_each_after(after, visit_persisted); });

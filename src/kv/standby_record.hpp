@@ -68,10 +68,9 @@ struct StandbyState {
   std::string load_reason{};
   // The number of promotion attempts. Each attempt uses its own fence.
   std::uint32_t attempts = 0;
-  // After a promotion, `revision` is the last revision that came from the source.
-  // `reason` explains why the last promotion attempt was undone, why the histories diverged, or which writes a forced
-  // promotion may have lost.
-  Revision revision = 0;
+  Revision revision = 0;  // After a promotion, this is the last revision that came from the source.
+  // Explains why the last promotion attempt was undone, why the histories diverged, or which writes a forced promotion
+  // may have lost.
   std::string reason{};
   // The ids of the fences that standbys have raised against this cluster.
   std::set<std::uint64_t> fences{};

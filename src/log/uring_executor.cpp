@@ -60,6 +60,8 @@ class UringExecutor final : public LogExecutor {
     if (error != 0) return -error;
     completion_fd_ = setup.completion_fd;
     files_ = setup.files;
+    // No buffers are registered. They would count 1.5 MiB against the locked memory that all processes of a user share,
+    // and would save only about 1 µs for each write.
     register_files(setup.files_max);
     return 0;
   }

@@ -650,7 +650,8 @@ Effects Replica::take_effects() {
 }
 
 core::Index Replica::releasable(LogPressure pressure) const {
-  if (node_.is_store_damaged()) return {};  // the repair may need every entry
+  // No log entry is released while the store is damaged, because the repair may need all of them.
+  if (node_.is_store_damaged()) return {};
   core::Index bound = store_->durable_applied_index();
   if (pressure == LogPressure::low) bound = std::min(bound, node_.releasable());
   if (pressure == LogPressure::high) bound = std::min(bound, node_.releasable_behind_healthy());

@@ -15,10 +15,9 @@ namespace whitewater::discovery {
 inline constexpr std::string_view cluster_domain_default = "cluster.local";
 
 struct ServiceName {
-  std::string
-      // The service's name (SERVICE_NAME), such as "whitewater-headless" or "whitewater-headless.prod". It is absolute
-      // if it ends in a dot.
-      service;
+  // The service's name (SERVICE_NAME), such as "whitewater-headless" or "whitewater-headless.prod". It is absolute if
+  // it ends in a dot.
+  std::string service;
   std::string port_name;  // The name of the service's peer port (SERVICE_PORT_NAME), such as "raft".
   // The service's namespace (NAMESPACE). If it is empty, it is taken from the search list's "<ns>.svc.<domain>" entry,
   // or else is "default".

@@ -83,11 +83,10 @@ rocksdb::Options common_options(const RocksdbOptions& options) {
 
   out.write_buffer_size = options.write_buffer_bytes;
   out.max_write_buffer_number = options.write_buffers_max;
+  // The store has only one writer. Without concurrent memtable writes, each ascending insert can also start where the
+  // last one ended.
   out.allow_concurrent_memtable_write = false;
   out.enable_write_thread_adaptive_yield = false;
-  // Concurrent memtable writes are disabled above because there is only one writer. Disabling them also lets each
-  // ascending insert start where the last one ended.
-  //
   // Allow many files in level 0 before writes are slowed down. The files rarely overlap, so having many of them costs
   // reads little.
   out.level0_slowdown_writes_trigger = 40;
