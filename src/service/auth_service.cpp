@@ -37,8 +37,8 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::log_in_viewer(std::stri
   Guard::Refusal unconfirmed = api::to_status(api::Error::no_leader);
   if (host_.replica()->node().expects_leader()) unconfirmed = co_await host_.guard().wait_for_store();
   if (auto refused = host_.guard().refusal_of(calls::store)) co_return std::move(*refused);
-  // A store that no leader confirms may judge a password. It must not make the token key: that enables auth, which
-  // the cluster may have disabled since.
+  // Without a leader, this member may still check a password against its possibly stale store. But it must not create
+  // the token key: that command also enables auth, which the cluster may have disabled in the meantime.
   if (unconfirmed && table().lacks_token_key()) co_return std::move(*unconfirmed);
   co_return co_await log_in(std::move(name), std::move(password), TokenUse::viewer, context);
 }
@@ -75,7 +75,8 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::issue_token(std::string
     if (table().lacks_token_key()) co_return refuse_before_auth();
     key = host_.guard().viewer_key();
   }
-  // The revision is from before the check: if the password is changed meanwhile, the token is void.
+  // The token carries the auth revision from before the password check. If the password changes during the check, the
+  // token is therefore invalid.
   const auth::Claims claims{user == nullptr ? "" : name, table().settings().revision,
                             host_.unix_seconds() + tokens.options().ttl_seconds};
   const auto work = [key, claims, password, hash = user == nullptr ? "" : user->password_hash, cost = bcrypt_cost_] {
@@ -97,7 +98,7 @@ net::Awaitable<Guard::Refusal> AuthService::admit_read(Caller* caller, std::stri
   co_return co_await host_.guard().admit(caller, {call, is_met, false});
 }
 
-// As in etcd, any client may ask whether it needs a user.
+// As in etcd, AuthStatus needs no credentials, so that any client can find out whether it has to log in.
 AuthService::Call<pb::AuthStatusResponse> AuthService::status(pb::AuthEmptyRequest /*request*/,
                                                               CallContext* /*context*/) {
   if (auto refused = co_await host_.guard().wait_for_store()) co_return std::move(*refused);
@@ -224,7 +225,7 @@ net::Awaitable<AuthService::Hash> AuthService::hash_of(Password password, AuthCh
     if (api::decode_base64(password.hashed, hash) && auth::is_password_hash(hash)) co_return hash;
     co_return api::Status{api::GrpcCode::invalid_argument, "etcdserver: hashedPassword is not a bcrypt hash in base64"};
   }
-  // As in etcd, a change to no password locks the user out: no password has this hash.
+  // As in etcd, changing the password to an empty one locks the user out, because no password hashes to "*".
   if (password.plain.empty() && kind == AuthChange::change_password) co_return std::string("*");
   if (!auth::is_usable_password(password.plain)) {
     co_return api::Status{api::GrpcCode::invalid_argument,
@@ -241,7 +242,8 @@ AuthService::Change AuthService::change(Wish wish, const Caller* caller) {
   const AuthChange kind = command.kind;
   if (kind == AuthChange::enable || kind == AuthChange::enable_with_root) command.token_key = net::random_secret();
   if (host_.replica()->store().level() < kv::level_users) {
-    // Raising the level makes a rollback impossible. A change that has no effect on an empty table is not worth that.
+    // Raising the cluster's feature level makes a rollback to an earlier version impossible. So try the change on an
+    // empty auth table first, and do not raise the level for a change that would fail or have no effect.
     kv::AuthTable trial;
     const auto refused = trial.apply(command, [](kv::RecordId, const std::string&) { return kv::RecordId(); });
     if (refused) co_return api::to_status(*refused);
@@ -267,7 +269,8 @@ net::Awaitable<Guard::Refusal> AuthService::enable_with_root(std::string passwor
   Caller self{.actor = {.is_member = true}};
   const kv::ChangeAuth command{.kind = AuthChange::enable_with_root, .user = std::string(kv::root_name)};
   const auto changed = co_await change({"AuthEnable", command, Password{std::move(password), {}}}, &self);
-  if (changed || table().was_ever_enabled()) co_return std::nullopt;  // another member may have been first
+  // If the change failed but auth is enabled now, another member has enabled it first, which counts as success.
+  if (changed || table().was_ever_enabled()) co_return std::nullopt;
   co_return changed.error();
 }
 

@@ -1,5 +1,6 @@
-// AuthService: etcd's service Auth. Changes go through the log, with the hash of a password and never the password; a
-// login is a read. Owned by Services; reactor thread. The rules of users and roles are kv::AuthTable's.
+// AuthService implements etcd's Auth service. Changes to users and roles go through the Raft log, which holds only the
+// hash of a password and never the password itself. A login is a read. kv::AuthTable implements the rules for users and
+// roles. Services owns this object, and it runs on the replica's thread.
 #pragma once
 
 #include "api/proto/auth.pb.h"
@@ -18,7 +19,8 @@ class AuthService {
   AuthService(unsigned bcrypt_cost, Host& host) : bcrypt_cost_(bcrypt_cost), host_(host) {}
 
   Call<pb::AuthenticateResponse> authenticate(pb::AuthenticateRequest request, CallContext* context);
-  // For a token that opens the cluster page alone (Guard::is_viewer). It needs no leader.
+  // Checks the password and issues a token that is valid only for the cluster's web page (Guard::is_viewer). This login
+  // works without a leader.
   Call<pb::AuthenticateResponse> log_in_viewer(std::string name, std::string password, const CallContext* context);
 
   Call<pb::AuthStatusResponse> status(pb::AuthEmptyRequest request, CallContext* context);
@@ -39,30 +41,33 @@ class AuthService {
   Change role_grant_permission(pb::AuthRoleGrantPermissionRequest request, CallContext* context);
   Change role_revoke_permission(pb::AuthRoleRevokePermissionRequest request, CallContext* context);
 
-  // Makes the user root and enables auth, unless it has ever been enabled. There is a replica; `password` is usable.
+  // Creates the user root and enables auth, unless auth has ever been enabled before. The caller must ensure that the
+  // replica exists and that `password` is a valid password.
   net::Awaitable<Guard::Refusal> enable_with_root(std::string password);
 
  private:
   struct Password {
     std::string plain;
-    std::string hashed;  // bcrypt's text in base64
+    std::string hashed;  // The bcrypt hash of the password, encoded in base64.
   };
   struct Wish {
-    std::string_view call;  // for the log
+    std::string_view call;  // The name of the API method, for the audit log.
     kv::ChangeAuth command;
-    std::optional<Password> password{};  // whose hash the command gets
-    bool lacks_permission = false;       // the request names none to grant
+    // The password whose hash is put into `command`, if the change sets a password.
+    std::optional<Password> password{};
+    bool lacks_permission = false;  // True if a RoleGrantPermission request contains no permission.
   };
   using Hash = boost::system::result<std::string, api::Status>;
 
   enum class TokenUse : std::uint8_t { api, viewer };
 
-  // Notes a refusal.
+  // Calls issue_token(), and records a failed login with the Guard if auth is enabled.
   Call<pb::AuthenticateResponse> log_in(std::string name, std::string password, TokenUse use,
                                         const CallContext* context);
   Call<pb::AuthenticateResponse> issue_token(std::string name, std::string password, TokenUse use,
                                              const CallContext* context);
-  // Administrators may read everything, others what `is_own` allows.
+  // Waits for a read barrier, and then checks that the caller may read users or roles. An administrator may read all of
+  // them. Any other user is admitted only if `is_own` returns true for that user's rights.
   net::Awaitable<Guard::Refusal> admit_read(Caller* caller, std::string_view call,
                                             std::function<bool(const kv::Rights&)> is_own = {});
   Change change_by_administrator(Wish wish, CallContext* context);

@@ -1,4 +1,5 @@
-// Awaited: a Waiter for a coroutine, in whose frame it lives. The replica's thread.
+// Awaited is a Waiter that lets a coroutine co_await the outcome of a request to the replica. It lives in that
+// coroutine's frame, and is used on the replica's thread.
 #pragma once
 
 #include <optional>

@@ -16,17 +16,22 @@ namespace whitewater::service {
 namespace {
 
 constexpr std::size_t snapshot_blob_bytes = 64UL << 10;
-// Small, so that the reactor serves others between any two slices.
+// The burst size of the snapshot rate limit. It is smaller than one blob, so that the reactor serves other clients
+// between any two blobs.
 constexpr std::size_t save_burst_bytes = snapshot_blob_bytes / 2;
-// The first pass neither hashes nor sends, so its bytes count less.
+// The first pass over the store only measures the snapshot's size, and neither hashes nor sends anything. Its bytes are
+// therefore divided by this factor before they count against the rate limit.
 constexpr std::size_t measuring_discount = 4;
 constexpr base::Duration persist_limit = base::seconds(5);
 constexpr base::Duration persist_poll_interval = base::milliseconds(1);
 constexpr base::Duration stalled_save_limit = base::seconds(60);
 constexpr base::Duration damage_look_interval = base::milliseconds(100);
 constexpr std::size_t increment_bytes = 1UL << 20;
-constexpr auto verified_age_max = std::chrono::years(10);        // keeps the subtraction in range
-constexpr base::Duration history_hold_limit = base::seconds(2);  // `compact --physical` waits for it
+// The upper bound for the age that a backup reports. It keeps `now - age` from overflowing.
+constexpr auto verified_age_max = std::chrono::years(10);
+// How long a revision stays protected from compaction after the continuous backup's last request. It is short because
+// `compact --physical` has to wait for it.
+constexpr base::Duration history_hold_limit = base::seconds(2);
 
 net::Awaitable<base::Result<void>> send(BackupService::SnapshotStream* stream, Reply<pb::SnapshotResponse> reply) {
   co_await stream->write(std::move(reply));
@@ -52,8 +57,8 @@ void BackupService::set_rate(std::uint64_t bytes_per_s) {
   if (bytes_per_s != 0) bucket_.emplace(bytes_per_s, save_burst_bytes);
 }
 
-// A view shows the backend, which follows the applied entries within milliseconds. On a full disk it does not, and the
-// snapshot is of an earlier revision.
+// A snapshot reads from the store's backend, so this waits until the backend has persisted all entries that are applied
+// now. That normally takes milliseconds. On a full disk the wait times out, and the snapshot has an earlier revision.
 net::Awaitable<void> BackupService::wait_until_persisted() {
   const base::Index applied = host_.replica()->store().applied_index();
   const base::Instant give_up = net::now() + persist_limit;
@@ -68,7 +73,7 @@ net::Awaitable<void> BackupService::pace(std::size_t bytes) {
   co_await wait_for_read_slice();
 }
 
-// Counts a save however it ends.
+// The state of one snapshot in progress. Its destructor counts the snapshot as saved or failed, however the call ends.
 struct BackupService::Save {
   explicit Save(BackupService& of) : service(of) { ++service.saves_; }
   ~Save() {
@@ -79,8 +84,8 @@ struct BackupService::Save {
   Save& operator=(const Save&) = delete;
 
   BackupService& service;
-  const kv::Store* store = nullptr;               // once it is chosen
-  std::unique_ptr<kv::HeldRevisions::Hold> hold;  // keeps that store open
+  const kv::Store* store = nullptr;  // The store that is being saved. It is null until send_file() has chosen it.
+  std::unique_ptr<kv::HeldRevisions::Hold> hold;  // Keeps `store` open while the snapshot is read.
   bool is_sending = false;
   bool is_whole = false;
 };
@@ -125,7 +130,8 @@ net::Awaitable<StreamEnd> BackupService::send_file(SnapshotStream* stream, Save*
                               {host_.cluster(), std::chrono::sys_seconds(std::chrono::seconds(host_.unix_seconds()))});
   // Only the first message has a header.
   api::ResponseHeader header = make_header(host_, file.meta().current);
-  // Most of a large store is in no cache, and the reactor must not wait for the disk.
+  // The file is read on a worker thread, because most of a large store is not cached and the reactor must not wait for
+  // the disk.
   net::WorkerThread reader("backup-read");
   while (!file.is_measured()) {
     const std::size_t measured_bytes = co_await reader.run([&] { return file.measure_some(); });
@@ -153,7 +159,8 @@ net::Awaitable<StreamEnd> BackupService::send_file(SnapshotStream* stream, Save*
   co_return StreamEnd();
 }
 
-// It needs a leader: a member that is cut off would tell the backup that nothing has changed.
+// This request requires a leader, because a partitioned member would wrongly report to the backup that nothing has
+// changed.
 net::Awaitable<BackupService::Increment> BackupService::increment(std::string question, CallContext* context) {
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Backup", Reach::cluster))) {
     co_return std::move(*refused);
@@ -183,8 +190,9 @@ net::Awaitable<BackupService::Increment> BackupService::increment(std::string qu
   co_return std::get<std::string>(std::move(made));
 }
 
-// Calculated anew from the age, so that a clock that was ahead leaves no time in the future, which would silence the
-// alert. A difference of one second is only rounding.
+// Recomputes the Unix time of the last verified backup from its age on the monotonic clock. Otherwise a wall clock that
+// was once ahead would leave a timestamp in the future, which would silence the alert for stale backups. A difference
+// of one second is only rounding, and is ignored.
 void BackupService::publish_verified_time() {
   if (!verified_at_) return;
   const std::int64_t unix_s = host_.unix_seconds() - (net::now() - *verified_at_) / base::seconds(1);

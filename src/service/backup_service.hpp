@@ -1,6 +1,6 @@
-// BackupService: hands the store out to administrators: as a whole in etcd's snapshot file (Maintenance.Snapshot), and
-// change by change to `whitewater backup`. Each save reads on a thread of its own, at a rate that all share. Owned by
-// the server; called on the replica's thread.
+// BackupService sends the store's data to administrators, either as a complete snapshot file in etcd's format
+// (Maintenance.Snapshot) or as incremental changes for `whitewater backup`. Each snapshot reads the store on its own
+// thread, and all snapshots share one rate limit. The server owns this object, and calls it on the replica's thread.
 #pragma once
 
 #include <optional>
@@ -14,13 +14,16 @@
 
 namespace whitewater::service {
 
-// Each holds a view, which keeps compacted records on the disk.
+// The maximum number of snapshots that may be in progress at once. Each one holds a view of the store, which keeps
+// compacted records on the disk.
 inline constexpr std::size_t saves_max = 4;
 
 struct BackupCounters {
   std::uint64_t saved = 0;
   std::uint64_t failed = 0;
-  std::int64_t verified_unix_s = 0;  // as a continuous backup has last told this member; zero: never
+  // The Unix time up to which the continuous backup is verified, as the backup process last reported to this member. It
+  // is zero if there has been no report.
+  std::int64_t verified_unix_s = 0;
 };
 
 class BackupService {
@@ -30,14 +33,17 @@ class BackupService {
 
   explicit BackupService(Host& host) : host_(host) {}
 
-  // Zero does not limit.
+  // Sets the rate limit that all snapshots share. Zero means no limit.
   void set_rate(std::uint64_t bytes_per_s);
-  // Holds every write that was acknowledged before the call, if this member has a leader. The digest at its end, without
-  // which no client takes the file, is sent only once other members have confirmed the store.
+  // Streams a snapshot file to the client. If this member has a leader, the snapshot contains every write that was
+  // acknowledged before the call. The file ends with a digest, without which no client accepts it. That digest is sent
+  // only after the store has been compared with those of other members.
   net::Awaitable<StreamEnd> snapshot(SnapshotStream* stream, CallContext* context);
-  // The encoded answer to an encoded backup::Question. A gap is refused with out_of_range.
+  // Takes an encoded backup::Question from a continuous backup, and returns the encoded changes after its cursor. Fails
+  // with out_of_range if the store cannot supply those changes without a gap.
   net::Awaitable<Increment> increment(std::string question, CallContext* context);
-  // Lets compactions go on when the continuous backup has stopped asking. Call it from time to time.
+  // Releases the revision that is held for the continuous backup once that backup has stopped sending requests, so that
+  // compaction can proceed. Call this periodically.
   void keep_house();
 
   [[nodiscard]] const BackupCounters& counters() const { return counters_; }
@@ -54,9 +60,11 @@ class BackupService {
   Host& host_;
   std::optional<base::TokenBucket> bucket_;
   std::size_t saves_ = 0;
-  std::unique_ptr<kv::HeldRevisions::Hold> held_;  // what the continuous backup asks for next
+  // Protects the revisions that the continuous backup will request next from compaction.
+  std::unique_ptr<kv::HeldRevisions::Hold> held_;
   base::Instant held_since_;
-  std::optional<base::Instant> verified_at_;  // by the clock that never jumps
+  // The time up to which the continuous backup is verified, on the monotonic clock.
+  std::optional<base::Instant> verified_at_;
   BackupCounters counters_;
 };
 

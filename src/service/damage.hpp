@@ -1,6 +1,7 @@
-// What a client is told about damage in this member's store. A call that meets damage fails alone: kv::StoreDamage is caught
-// where the services and the gateways read records, and the store has noted it by then. While the replica
-// is_store_damaged(), the Guard admits nobody. The refusal is for any thread, is_given_up() for the replica's.
+// These functions decide what a client sees when this member's store is damaged. Only the request that hits the damage
+// fails: the services and the gateways catch kv::StoreDamage where they read records, and the store has recorded the
+// damage by then. While the replica reports is_store_damaged(), the Guard admits no caller. refuse_for_damage() may be
+// called on any thread, and is_given_up() only on the replica's thread.
 #pragma once
 
 #include "api/errors.hpp"
@@ -9,11 +10,13 @@
 
 namespace whitewater::service {
 
-// "no leader", which clients know as an error after which nothing has happened, and at which they try another member. It
-// does not name the file.
+// Returns the error for a request that hits a damaged store. It is etcd's "no leader" error, which tells clients that
+// nothing has happened and that they should try another member. The error does not contain the name of the damaged
+// file.
 [[nodiscard]] api::Status refuse_for_damage();
 
-// For a call that has begun at `store` and holds it: it must not go on, also if a repair has ended meanwhile.
+// Returns true if a request that started on `store`, and still holds it, must stop because of damage. That is also the
+// case if a repair has replaced the damaged `store` in the meantime.
 [[nodiscard]] bool is_given_up(const kv::Store& store, const ReplicaAccess& replica);
 
 }  // namespace whitewater::service

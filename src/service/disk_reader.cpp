@@ -17,7 +17,7 @@ DiskReader::Thread& DiskReader::least_busy() {
 
 net::Awaitable<void> DiskReader::load(std::shared_ptr<const kv::RecordSource> pin, std::vector<kv::RecordId> ids,
                                       kv::Caching caching) {
-  // A disk answers several reads at a time, so the threads share the records.
+  // A disk can serve several reads in parallel, so the records are divided among all threads.
   const std::size_t part_size = (ids.size() + thread_count - 1) / thread_count;
   net::TaskGroup parts(co_await boost::asio::this_coro::executor);
   for (std::size_t first = 0; first < ids.size(); first += part_size) {

@@ -1,5 +1,6 @@
-// DiskReader: reads records of the store on a few threads of its own, so that the replica's thread does not wait for the disk.
-// A thread begins when all others are busy. Owned by the service that reads; the replica's thread.
+// DiskReader reads the store's records on a small pool of threads, so that the replica's thread does not wait for the
+// disk. A further thread starts only when all others are busy. The service that reads owns this object, and calls it on
+// the replica's thread.
 #pragma once
 
 #include <array>
@@ -14,18 +15,18 @@ namespace whitewater::service {
 
 class DiskReader {
  public:
-  // `name` is that of its threads.
+  // `name` becomes the name of the reader's threads.
   explicit DiskReader(const char* name);
 
-  // Like net::WorkerThread::run, on the thread that has the least to do.
+  // Runs `work` on the least busy thread of the pool and returns its result, like net::WorkerThread::run.
   template <class Work>
   net::Awaitable<std::invoke_result_t<Work&>> run(Work work) {
     const Turn turn(least_busy());
     co_return co_await turn.thread.worker.run(std::move(work));
   }
-  // Reads these records on several threads, so that the next read finds them in the page cache, or with Caching::fill
-  // in the store's own. `pin` comes from kv::Store::pin(), and keeps a compaction from erasing them.
-  // It reports no failure, because the read that follows meets the same one.
+  // Preloads the records `ids` on several threads, so that the next read finds them in the page cache or, with
+  // Caching::fill, in the store's own cache. `pin` comes from kv::Store::pin(), and keeps a compaction from erasing the
+  // records. This function reports no errors, because the read that follows will hit the same error.
   net::Awaitable<void> load(std::shared_ptr<const kv::RecordSource> pin, std::vector<kv::RecordId> ids,
                             kv::Caching caching = kv::Caching::fill);
 

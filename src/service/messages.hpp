@@ -1,5 +1,5 @@
-// The generated messages of etcd's API, for the services that take and give them. A service leaves their field `header`
-// out: that comes with the Reply.
+// Includes the generated protobuf messages of etcd's API, for the services that use them. A service does not set a
+// response's `header` field, because the header is passed separately in the Reply.
 #pragma once
 
 #include "api/proto/rpc.pb.h"

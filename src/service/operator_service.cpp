@@ -20,7 +20,7 @@ namespace {
 constexpr base::Duration health_watch_interval = base::milliseconds(200);
 constexpr std::size_t login_bytes_max = 4096;
 
-// A browser or a proxy must not keep it for the next user.
+// Returns a JSON response that browsers and proxies must not cache, so that the next user cannot see it.
 api::HttpAnswer private_json(std::string text) {
   api::HttpAnswer answer = status::answer_json(std::move(text));
   answer.headers.push_back({"Cache-Control", "no-store"});
@@ -69,17 +69,20 @@ net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallC
 net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequest* request, Caller* caller) {
   if (std::holds_alternative<status::ClosureRequest>(request->page))
     co_return co_await host_.guard().admit(caller, administrator("Peers", Reach::cluster));
-  // The other pages are about this process, and tell why it has not caught up. A member's credential needs no store.
+  // The remaining endpoints describe this process, for example why it has not caught up, so they must work without a
+  // current store. A caller with the members' credentials can be verified without the store.
   const bool acts_as_member = is_member(*caller) && caller->token.empty();
-  // A check loads every member, so a store that may not know of auth admits nobody to it. Its reports tell no more than
-  // `doctor` does, and must be there while this member is being mended.
+  // Starting a check puts load on every member, so it always goes through the Guard, which refuses it if the store may
+  // be too stale to know that auth is enabled. Reading the reports is less restricted: they reveal no more than
+  // `doctor` does, and must be available while this member is being repaired.
   const auto* check = std::get_if<status::CheckRequest>(&request->page);
   if (check != nullptr && check->begins && !acts_as_member)
     co_return co_await host_.guard().admit(caller, administrator("Check"));
   if (acts_as_member || !knows_of_auth()) co_return std::nullopt;
   if (std::holds_alternative<status::DrainRequest>(request->page))
     co_return co_await host_.guard().admit(caller, administrator("Drain"));
-  // Members ask each other for this, and have nothing to prove themselves with before the cluster is closed.
+  // Members request each other's row of the member table. They have no credentials to present until the cluster is
+  // closed to plain-text peers, so until then this request needs no login.
   const auto* table = std::get_if<status::MemberTablePage>(&request->page);
   const bool is_own_row = table != nullptr && table->is_own_row;
   if (is_own_row && view_.own_row().peer_tls != status::PeerTls::closed) co_return std::nullopt;
@@ -98,7 +101,8 @@ bool OperatorService::takes_logins() {
   return state.serves(calls::client) && state.has_caught_up && host_.replica()->node().expects_leader();
 }
 
-// `doctor` is needed most when no login is possible. The Unix socket serves only root and this process's user.
+// Returns true if a request needs no login because it came over the local Unix socket while logins are impossible. That
+// is when `doctor` is needed most. It is safe because the socket serves only root and this process's user.
 bool OperatorService::stands_in_for_login(const PageRequest& request) {
   return request.is_local && knows_of_auth() && !takes_logins();
 }
@@ -115,7 +119,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::own_status(const PageRequest* r
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::set_peers_closed(bool closes, const Caller* caller) {
-  // Without auth every client is an administrator, and none of them may undo what keeps it from speaking as a member.
+  // Require the members' credentials, not just an administrator. With auth disabled every client is an administrator,
+  // and no client may turn off the protection that keeps it from posing as a member.
   if (!is_member(*caller)) {
     const api::Status refusal{
         api::GrpcCode::permission_denied,
@@ -134,7 +139,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::member_table(status::MemberTabl
   std::vector<status::MemberRow> rows;
   if (page.is_own_row) {
     rows.push_back(view_.own_row());
-    // The own row may be open to everybody, so only a member is told who the clients are.
+    // This member's row may be readable without a login, so the statistics include client names only if the caller is a
+    // member.
     if (page.has_stats) rows.back().stats = view_.own_stats(is_member(*caller));
   } else {
     rows = co_await view_.all_rows();
@@ -158,7 +164,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::check(bool begins, const Caller
 
 net::Awaitable<api::HttpAnswer> OperatorService::overview(const PageRequest* request, Caller* caller) {
   if (!host_.guard().is_viewer(*caller)) {
-    // A viewer's login mends each of these refusals, so they get the one status at which the page asks for it.
+    // Logging in to the cluster page resolves each of these refusals. So all of them are returned as `unauthenticated`,
+    // which is the status that makes the page ask for a login.
     if (auto refused = co_await admit(request, caller)) {
       co_return api::to_answer(api::Status{api::GrpcCode::unauthenticated, std::move(refused->message)});
     }
@@ -174,7 +181,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::top(const PageRequest* request,
   } else if (const auto refused = co_await admit(request, caller)) {
     co_return api::to_answer(*refused);
   } else if (guard.serves(calls::client) && (is_member(*caller) || guard.rights_of(*caller).is_administrator())) {
-    // This member's store may lag behind a change of the rights.
+    // Confirm the caller's rights through the Guard, because this member's store may not have applied the latest
+    // permission change yet.
     is_root = !co_await guard.admit(caller, administrator("Top"));
   }
   status::TopPage page = std::get<status::TopPage>(request->page);
@@ -221,9 +229,9 @@ net::Awaitable<api::HttpAnswer> OperatorService::log_in_viewer(std::string body,
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::drain(status::DrainRequest request, bool is_beside) {
-  // Only a process beside this one may drain it: otherwise every client could take all members out of service until
-  // they are restarted. The client's address proves nothing, because a sidecar proxy and a port-forward make it one of
-  // this machine. The holder of the members' credentials counts as beside.
+  // Only a local process may drain this member. Otherwise any client could take all members out of service until they
+  // are restarted. The client's address proves nothing, because requests through a sidecar proxy or a port-forward also
+  // come from this machine. A caller with the members' credentials counts as local.
   if (!is_beside) {
     co_return api::to_answer(api::Status{
         api::GrpcCode::permission_denied,
@@ -242,7 +250,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::changes(std::string question, C
   co_return api::HttpAnswer{.content_type = "application/octet-stream", .body = std::move(*increment), .headers = {}};
 }
 
-// Restored data decides who the users are, so no user can vouch for it. Whoever may speak as a member may bring it.
+// The restored data itself defines the users, so no user login can authorize a restore. Instead, any caller that may
+// act as a member may upload the data.
 net::Awaitable<api::HttpAnswer> OperatorService::restore(status::RestoreRequest wanted, std::string piece,
                                                          const Caller* caller) {
   if (view_.has_member_credentials() && !is_member(*caller)) {
@@ -266,7 +275,7 @@ net::Awaitable<api::HttpAnswer> OperatorService::probe(status::Probe wanted) {
     if (replica == nullptr) {
       input.proof_error = host_.reason_without_replica();
     } else if (!input.is_leader_known) {
-      // A probe does not wait for an election: its caller would give up first and learn nothing.
+      // A probe does not wait for an election, because its caller would time out first and learn nothing.
       input.proof_error = api::to_status(api::Error::no_leader).message;
     } else if (wanted.need == status::ProbeNeed::linearizable_read) {
       const auto barrier = co_await replica->read_barrier();
@@ -284,7 +293,7 @@ net::Awaitable<api::HttpAnswer> OperatorService::probe(status::Probe wanted) {
 
 net::Awaitable<Answer<OperatorService::HealthResponse>> OperatorService::check_health(HealthRequest request,
                                                                                       CallContext* /*context*/) {
-  // The member as a whole is what can be asked for.
+  // Only the health of the whole member can be checked, not that of a single gRPC service.
   if (!request.service().empty()) co_return api::Status{api::GrpcCode::not_found, "unknown service"};
   Reply<HealthResponse> reply;
   reply.response.set_status(status::is_ready(view_.health()) ? HealthResponse::SERVING : HealthResponse::NOT_SERVING);

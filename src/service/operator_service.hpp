@@ -1,5 +1,6 @@
-// OperatorService: the operator's pages and who may see them: probes, metrics, members, doctor, overview, top,
-// quotas, check, drain, restore. Also gRPC's own health check, which says what /readyz says. Owned by Services; the replica's thread.
+// OperatorService serves the HTTP endpoints for operators and checks who may use them: probes, metrics, members,
+// doctor, overview, top, quotas, check, drain and restore. It also implements gRPC's health service, which reports the
+// same state as /readyz. Services owns this object, and it runs on the replica's thread.
 #pragma once
 
 #include "api/proto/health.pb.h"
@@ -19,7 +20,7 @@ class OperatorService {
   using HealthRequest = grpc::health::v1::HealthCheckRequest;
   using HealthResponse = grpc::health::v1::HealthCheckResponse;
 
-  // All outlive it.
+  // All arguments must outlive the service.
   OperatorService(Host& host, OperatorView& view, AuthService& auth, BackupService& backup, status::Registry& registry,
                   status::ServerMetrics& metrics)
       : host_(host), view_(view), auth_(auth), backup_(backup), registry_(registry), metrics_(metrics) {}
@@ -27,7 +28,8 @@ class OperatorService {
   net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context);
 
   net::Awaitable<Answer<HealthResponse>> check_health(HealthRequest request, CallContext* context);
-  // Answers at each change, until the client goes.
+  // Implements gRPC's Health/Watch. It sends a response whenever the member's readiness changes, until the client
+  // disconnects.
   net::Awaitable<StreamEnd> watch_health(Stream<HealthRequest, HealthResponse>* stream, CallContext* context);
 
  private:
@@ -58,7 +60,9 @@ class OperatorService {
   status::ServerMetrics& metrics_;
   CommitProbe commit_probe_;
   SharedOverview overview_;
-  const std::string pass_ = net::random_secret();  // status::Door
+  // A random secret that is given out only over the local Unix socket (status::Door). A drain request over the network
+  // presents it to prove that it comes from this machine.
+  const std::string pass_ = net::random_secret();
 };
 
 }  // namespace whitewater::service

@@ -1,4 +1,5 @@
-// OperatorView: what the operator's pages show of the process. Implemented by the server and by the tests; the replica's thread.
+// OperatorView is the interface through which the operator's HTTP endpoints get their data about this process. The
+// server and the tests implement it. It is called on the replica's thread.
 #pragma once
 
 #include <optional>
@@ -19,28 +20,31 @@ class OperatorView {
  public:
   virtual ~OperatorView() = default;
   [[nodiscard]] virtual status::HealthInput health() = 0;
-  // This member as one row of the table.
+  // Returns this member's row of the member table.
   [[nodiscard]] virtual status::MemberRow own_row() = 0;
-  // All members' rows, each asked from the member itself.
+  // Returns the rows of all members. Each row is requested from the member that it describes.
   virtual net::Awaitable<std::vector<status::MemberRow>> all_rows() = 0;
-  // What there is to know about this member's condition; asks the other members.
+  // Collects the facts from which `doctor` diagnoses this member. This sends requests to the other members.
   virtual net::Awaitable<status::DoctorInput> doctor() = 0;
-  // status::MemberStats, as JSON.
+  // Returns this member's status::MemberStats as JSON.
   [[nodiscard]] virtual std::string own_stats(bool names_clients) = 0;
-  // status::Overview, as JSON; asks the other members. One call at a time.
+  // Returns the cluster's status::Overview as JSON. This sends requests to the other members. Only one call may be in
+  // progress at a time.
   virtual net::Awaitable<std::string> overview() = 0;
-  // status::Top, as JSON; asks the other members.
+  // Returns the status::Top report as JSON. This sends requests to the other members.
   virtual net::Awaitable<std::string> top(status::TopPage page) = 0;
-  // The answer that status/standby.hpp names, as JSON.
+  // Executes a standby command, and returns its response as JSON. status/standby.hpp defines the response to each
+  // command.
   virtual net::Awaitable<boost::system::result<std::string, api::Status>> standby(status::StandbyOrder order) = 0;
-  // What changed in the membership, as JSON.
+  // Returns the history of membership changes as JSON.
   [[nodiscard]] virtual std::string membership_history() = 0;
-  // Returns when the cluster is closed to plain text between members, or when every member has opened.
+  // Forbids (`is_closed`) or allows plain-text connections between members. Returns once the cluster is closed to plain
+  // text, or once every member accepts plain text again.
   virtual net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) = 0;
-  // Members prove themselves to each other, by a secret or by certificates.
+  // Returns true if the members authenticate each other, with a shared secret or with certificates.
   [[nodiscard]] virtual bool has_member_credentials() = 0;
   [[nodiscard]] virtual api::RestoreState restore_state() = 0;
-  // `bytes` live until this returns.
+  // Accepts the piece of an uploaded restore that starts at `offset`. `bytes` must stay valid until the call completes.
   virtual net::Awaitable<std::optional<api::Status>> take_restored(std::uint64_t offset, std::string_view bytes) = 0;
 };
 

@@ -1,4 +1,5 @@
-// The limits by prefix, for root alone: GET and POST /whitewater/quotas (status/quotas.hpp). The replica's thread.
+// Handlers of GET and POST /whitewater/quotas (status/quotas.hpp), which list and change the quotas on key prefixes.
+// Only root may use them. They run on the replica's thread.
 #pragma once
 
 #include <string>
@@ -12,11 +13,11 @@ namespace whitewater::service {
 
 using QuotaList = boost::system::result<std::vector<kv::QuotaUse>, api::Status>;
 
-// In the order of their prefixes.
+// Returns all prefix quotas of `store` with their usage, sorted by prefix.
 [[nodiscard]] std::vector<kv::QuotaUse> quotas_of(const kv::Store& store);
-// As new as a linearizable read.
+// Returns all prefix quotas. The list is as up to date as a linearizable read.
 net::Awaitable<QuotaList> list_quotas(Host* host, Caller* caller);
-// The list after the change.
+// Sets or removes the quota that `body` describes, and returns the list of quotas after the change.
 net::Awaitable<QuotaList> change_quota(Host* host, std::string body, Caller* caller);
 
 }  // namespace whitewater::service

@@ -84,7 +84,7 @@ struct Services::All {
   Dispatcher dispatcher;
 };
 
-// One row for each method of src/api/proto.
+// Returns the dispatch table, which has one row for each method in src/api/proto.
 std::vector<Row> Services::All::rows() {
   return {
       row("/etcdserverpb.KV/Range", kv, &KvService::open),
@@ -205,7 +205,8 @@ Diversion::Orders Services::divert(bool is_allowed) {
   ReplicaAccess* replica = all_->host.replica();
   if (replica == nullptr) return {};
   const base::Symptom symptom = is_allowed ? replica->symptom() : base::Symptom::none;
-  // Reads that came before the sickness was noticed. A write may have begun, so it has to wait for its outcome.
+  // Fail the waiting reads that arrived before the partition was noticed, so that their clients retry at another
+  // member. A write may already have been proposed, so it has to wait for its outcome.
   if (symptom == base::Symptom::cut_off && !all_->diversion.is_cut_off()) replica->turn_reads_away();
   return all_->diversion.look(net::now(), symptom, replica->healthy_peers());
 }

@@ -1,5 +1,6 @@
-// Services: all services of one member behind their Boundary, and the table of which function serves which method.
-// Owned by the server; the replica's thread. It has no socket, and its header has no generated message.
+// Services holds all API services of one member, and the table that maps each method to its handler. The gateways reach
+// the services only through the Boundary interface. This class uses no sockets, and this header includes no generated
+// protobuf messages. The server owns this object, and it runs on the replica's thread.
 #pragma once
 
 #include <memory>
@@ -22,17 +23,19 @@ struct ServicesOptions {
   KvOptions kv{};
   WatchOptions watch{};
   base::Duration election_timeout = base::seconds(1);
-  std::uint64_t seed = 0;  // not to be known by clients
+  std::uint64_t seed = 0;  // The seed for the services' random numbers. Clients must not be able to learn it.
 };
 
-// What the services use. All outlive them.
+// The objects that the services depend on. All of them must outlive the services.
 struct ServicesContext {
   Host& host;
   OperatorView& view;
   status::Registry& registry;
   status::ServerMetrics& metrics;
-  net::MemoryShare& answers;  // counts what answers hold while they are made
-  net::TaskGroup& tasks;      // for work that goes on after its call; joined before the services end
+  net::MemoryShare& answers;  // The memory budget for responses that are being built.
+  // Runs background work that continues after its request has ended. The group must be joined before the services are
+  // destroyed.
+  net::TaskGroup& tasks;
   base::LogSink& sink;
 };
 
@@ -49,21 +52,26 @@ class Services {
   [[nodiscard]] WatchService& watch();
   [[nodiscard]] SlowLog& slow_log();
 
-  // As in AuthService, BackupService and Turns.
+  // The next five functions forward to AuthService, BackupService and Turns (the lock and election queues), where they
+  // are documented.
   net::Awaitable<Guard::Refusal> enable_with_root(std::string password);
   void set_backup_rate(std::uint64_t bytes_per_s);
   [[nodiscard]] std::int64_t backup_verified_unix_s() const;
   void keep_house();
   void end_waits();
-  // Of what clients do and read. Once in each status::sample_interval.
+  // Ends the current sampling period of the statistics on client activity and on the keys that are read. Call this once
+  // per status::sample_interval.
   void end_sample(base::Duration length);
   [[nodiscard]] std::vector<status::ClientLoad> busiest_clients(std::size_t count) const;
-  // While this member's store is damaged, or the member is outranked or diverged, this ends the watches and keep-alives and
-  // returns true. Call it several times a second, and before a repaired store takes the damaged one's place.
+  // Closes all watch and keep-alive streams and returns true if this member must not serve its data. That is the case
+  // if its store is damaged, if its cluster must give way to a rival cluster, or if its history has diverged from that
+  // of the other members. Call this several times a second, and before a repaired store replaces the damaged one.
   bool maybe_end_streams();
-  // This member refuses clients for a reason that may last, and tells an operator's status request what that reason is.
+  // Returns true if this member refuses clients for a reason that may last, such as damage. It still answers an
+  // operator's status request, and reports the reason there.
   [[nodiscard]] bool answers_only_operators();
-  // As Diversion::look.
+  // Passes this member's current symptom of sickness to Diversion::look(), and returns the orders that move its clients
+  // to other members. If `is_allowed` is false, the member is treated as healthy.
   [[nodiscard]] Diversion::Orders divert(bool is_allowed);
 
  private:

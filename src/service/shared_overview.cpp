@@ -6,7 +6,7 @@ net::Awaitable<std::string> SharedOverview::get(OperatorView* view) {
   constexpr base::Duration look_interval = base::milliseconds(50);
   while (is_being_made_) co_await net::sleep_for(look_interval);
   if (made_at_ && net::now() - *made_at_ < lifetime) co_return text_;
-  // If this caller goes away, the next one that waits takes over.
+  // If this call is cancelled, `attempt` clears the flag, and the next waiting caller builds the overview.
   is_being_made_ = true;
   struct Attempt {
     bool& is_running;

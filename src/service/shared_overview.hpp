@@ -1,5 +1,6 @@
-// SharedOverview: one overview for all viewers of the cluster page. Making it takes questions to every other member,
-// so its cost must not grow with the viewers. Owned by the OperatorService; the replica's thread.
+// SharedOverview caches one cluster overview for all viewers of the cluster's web page. Building an overview sends
+// requests to every other member, so that cost must not grow with the number of viewers. The OperatorService owns this
+// object, and it runs on the replica's thread.
 #pragma once
 
 #include <optional>
@@ -12,10 +13,10 @@ namespace whitewater::service {
 
 class SharedOverview {
  public:
-  // As long as the page waits between two requests.
+  // How long a cached overview is reused. It equals the polling interval of the web page.
   static constexpr base::Duration lifetime = base::seconds(2);
 
-  // `view` outlives the call.
+  // Returns the cached overview, or builds a new one if the cached one has expired. `view` must outlive the call.
   net::Awaitable<std::string> get(OperatorView* view);
 
  private:

@@ -1,5 +1,6 @@
-// Standby: what the services ask while their cluster is a standby, or is about to be one (docs/decisions/0025). Implemented in
-// src/standby; the replica's thread. Each call may find that the cluster has been promoted meanwhile.
+// Standby is the interface that the services use while their cluster is, or is about to become, a standby that
+// replicates a source cluster (docs/decisions/0025). It is implemented in src/standby, and called on the replica's
+// thread. Any call may find that the cluster has been promoted in the meantime.
 #pragma once
 
 #include <optional>
@@ -16,23 +17,27 @@ namespace whitewater::service {
 class Standby {
  public:
   using Refusal = std::optional<api::Status>;
-  // Nothing: the cluster has been promoted, and the source has done nothing. The caller goes on as in any cluster.
+  // The result of a request to the source cluster. It is nullopt if this cluster has been promoted and the source has
+  // not executed the request. The caller then handles the request locally, as in any other cluster.
   template <class T>
   using FromSource = std::optional<boost::system::result<T, api::Status>>;
 
   virtual ~Standby() = default;
 
-  // Why no client may see the keys now; nothing: they may.
+  // Returns the error for client reads while the keys must not be served, or nullopt if they may be served.
   [[nodiscard]] virtual Refusal withholds_keys() const = 0;
-  // Returns when they may, or when waiting is of no use.
+  // Waits until clients may read the keys, or until further waiting is pointless.
   virtual net::Awaitable<void> wait_for_keys() = 0;
-  // It cannot serve current data.
+  // Returns true if the standby cannot serve current data.
   [[nodiscard]] virtual bool is_stale() const = 0;
-  // After a read barrier. Returns when the store has all that the source had at the call.
+  // Waits until the local store contains everything that the source cluster had when this function was called. Call it
+  // after a read barrier.
   virtual net::Awaitable<Refusal> catch_up() = 0;
-  // A write, a grant, a revocation or renewals, which the guard has admitted. Returns when the store shows it.
+  // Forwards a write, a lease grant, a lease revocation or lease renewals to the source cluster, and returns once the
+  // local store reflects the command. The Guard must have admitted the command.
   virtual net::Awaitable<FromSource<kv::CommandResponse>> forward(const kv::Command* command, base::Flow flow) = 0;
-  // These two after catch_up(). The TTL is zero if there is no such lease.
+  // lease_time() and leases() query the source cluster's leases. Call catch_up() before either of them. lease_time()
+  // returns a TTL of zero if the lease does not exist.
   virtual net::Awaitable<FromSource<kv::Lease>> lease_time(kv::LeaseId id) = 0;
   virtual net::Awaitable<FromSource<std::vector<kv::LeaseId>>> leases() = 0;
 };

@@ -1,5 +1,5 @@
-// Waiter: is told the outcome of a request to the replica, without a coroutine. It may be destroyed at any time, and is
-// then told nothing. The replica's thread.
+// Waiter is a callback interface that receives the outcome of a request to the replica, without the cost of a
+// coroutine. A waiter may be destroyed at any time, and is then not called. It is used on the replica's thread.
 #pragma once
 
 #include <cstdint>
@@ -12,13 +12,14 @@
 
 namespace whitewater::service {
 
-// What a waiter will read, so that the store can prefetch it with what others will.
+// Describes the key that a waiter is going to read, so that the store can prefetch the keys of several waiters
+// together.
 struct Prefetch {
-  std::string_view key;   // empty: none, or many
-  bool has_value = true;  // false: another thread reads the value
+  std::string_view key;   // The key to prefetch. It is empty if the waiter reads no key or more than one.
+  bool has_value = true;  // Whether to prefetch the value too. It is false if another thread will read the value.
 };
 
-// A request that waits for its turn. Destroying it takes it out of its queue.
+// A request that waits in a scheduling queue. Destroying the object removes the request from the queue.
 class QueuedRequest {
  public:
   virtual ~QueuedRequest() = default;
@@ -35,17 +36,20 @@ class Waiter {
   Waiter(const Waiter&) = delete;
   Waiter& operator=(const Waiter&) = delete;
 
-  // At most once, perhaps before the request has returned. It may read the store and destroy the waiter. It must not make
-  // another request, because the replica is in the middle of its work.
+  // Delivers the outcome. It is called at most once, possibly before the function that started the request has
+  // returned. The implementation may read the store and destroy the waiter. It must not start another request, because
+  // the replica is not reentrant.
   virtual void on_outcome(Outcome&& outcome) = 0;
 
   [[nodiscard]] virtual Prefetch prefetch() const { return {}; }
-  // Whose turn the request takes. The member's own requests wait for none.
+  // Returns the client and connection to which fair queueing charges the request. The default stands for the member's
+  // own requests, which are never queued.
   [[nodiscard]] virtual base::Flow flow() const { return {}; }
-  // After a refusal its client asks another member.
+  // Returns true if the client retries the request at another member when it is refused.
   [[nodiscard]] virtual bool is_repeated() const { return false; }
 
-  // For whoever keeps waiters: `place` points to this one until it leaves. If it is destroyed before, it adds `ticket` to `abandoned`.
+  // Registers this waiter with a container of waiters. `place` points to the waiter until leave() is called. If the
+  // waiter is destroyed before that, it clears `place` and appends `ticket` to `abandoned`.
   void wait_in(Waiter*& place, std::vector<std::uint64_t>* abandoned = nullptr, std::uint64_t ticket = 0) {
     place = this;
     place_ = &place;
@@ -55,7 +59,8 @@ class Waiter {
   void leave() {
     if (place_ != nullptr) *std::exchange(place_, nullptr) = nullptr;
   }
-  // For whoever queues requests: the waiter owns its own, so one that is given up holds no memory.
+  // A request queue calls this to give the waiter ownership of its queue entry. A cancelled request then frees its
+  // memory at once.
   void set_queued(std::unique_ptr<QueuedRequest> request) { queued_ = std::move(request); }
 
  private:

@@ -54,7 +54,9 @@ net::Awaitable<boost::system::result<std::string, api::Status>> read_chunk(Chunk
 
 net::Awaitable<OutcomeOrRefusal> await_outcome(std::unique_ptr<PendingCall> call) {
   Readiness readiness(co_await boost::asio::this_coro::executor);
-  const std::unique_ptr<PendingCall> pending = std::move(call);  // a parameter would outlive its listener
+  // Move the call into a local variable, so that it is destroyed before its listener `readiness`. A parameter would
+  // outlive the listener.
+  const std::unique_ptr<PendingCall> pending = std::move(call);
   pending->begin(readiness);
   if (!readiness.is_ready) co_await readiness.event.next();
   if (!pending->is_done()) co_await pending->finish();

@@ -1,8 +1,10 @@
-// Boundary: all that a gateway sees of the services. Only values cross it, and any thread may destroy them. Each owns its
-// bytes, or shares bytes that never change. The one value that refers to the store is api::EncodedPairs.
-// tools/check_layers.py keeps the headers of the store and of the Raft node out of the gateways.
+// Boundary is the only interface through which the gRPC and HTTP gateways reach the services. Only values pass through
+// it, and any thread may destroy them. Each value owns its bytes or shares immutable bytes. api::EncodedPairs is the
+// only one that refers to the store. tools/check_layers.py keeps the gateways from including the headers of the store
+// and of the Raft node.
 //
-// The Dispatcher implements it for the gateways on the replica's thread, and a RemoteBoundary for those of a network thread.
+// Dispatcher implements the interface for gateways on the replica's thread, and RemoteBoundary implements it for
+// gateways on a network thread.
 #pragma once
 
 #include <memory>
@@ -16,67 +18,77 @@
 
 namespace whitewater::service {
 
-// These read values from the store, on the gateway's thread. They refuse the call when a record is damaged. They throw
-// operation_aborted when the member stops meanwhile, and base::FatalError when the system fails; the argument is unchanged then.
+// The read_pairs() functions run on the gateway's thread, and load the values that a response still needs from the
+// store. They return an error if a record is damaged. They throw operation_aborted if the member stops during the read,
+// and base::FatalError on a system failure. After an exception the argument is unchanged.
 [[nodiscard]] boost::system::result<std::string, api::Status> read_pairs(api::EncodedPairs&& pairs);
-// Before any response is encoded: makes an api::Encoded of api::EncodedPairs.
+// If `response` holds api::EncodedPairs, loads their values and replaces them with an api::Encoded. Call this before
+// encoding any response.
 [[nodiscard]] std::optional<api::Status> read_pairs(api::Response& response);
 
-// A response that is never in memory as a whole. It is read from the store as its client takes it.
+// A large response that is never held in memory in full. It is read from the store in chunks, as fast as the client
+// receives them.
 class Chunks {
  public:
   using Next = boost::system::result<api::EncodedPairs, api::Status>;
 
   virtual ~Chunks() = default;
-  // Of all chunks together; zero unless the call's context `needs_size`.
+  // Returns the total size of all chunks. Returns zero unless `needs_size` is set in the call's context.
   [[nodiscard]] virtual std::uint64_t size_bytes() const = 0;
-  // Whole fields of the message; empty at its end.
+  // Returns the next chunk, which consists of complete protobuf fields. An empty chunk marks the end of the message.
   virtual net::Awaitable<Next> next() = 0;
 };
 
-// The next chunk with its values; empty at the end.
+// Fetches the next chunk, loads its values from the store, and returns the encoded bytes. Returns an empty string after
+// the last chunk.
 net::Awaitable<boost::system::result<std::string, api::Status>> read_chunk(Chunks* chunks);
 
-// A shorter answer is a part of what each call counts for its connection.
+// A response up to this size is not charged to the memory budget for responses. The fixed amount that each call is
+// charged on its connection covers it.
 inline constexpr std::size_t uncounted_answer_bytes = 1UL << 10;
 
-// Of a unary call.
+// The result of a successful unary call.
 struct Outcome : Reply<api::Response> {
   [[nodiscard]] bool is_large() const { return chunks || api::memory_bytes(response) > api::plain_response_bytes_max; }
 
-  std::unique_ptr<Chunks> chunks{};  // instead of the header and the response
+  // If this is set, the chunks make up the whole response, and the `header` and `response` fields are unused.
+  std::unique_ptr<Chunks> chunks{};
 };
 using OutcomeOrRefusal = boost::system::result<Outcome, api::Status>;
 
-// read_pairs() for the response, if there is one. A refusal takes its place.
+// Calls read_pairs() on the response if `outcome` holds one. If that fails, `outcome` is replaced with the error.
 void read_pairs(OutcomeOrRefusal& outcome);
 
-// A unary call that its caller need not await. Destroying it cancels the call.
+// A unary call in progress. It notifies a listener, so that its caller needs no coroutine. Destroying the object
+// cancels the call.
 class PendingCall {
  public:
   class Listener {
    public:
     virtual ~Listener() = default;
-    // Once, perhaps within begin(). It may destroy the call. It must not begin or finish one in this turn, because the
-    // replica may be in the middle of its work.
+    // Called once, when the call is done or needs finish(). That may happen inside begin(). The listener may destroy
+    // the call. It must not call begin() or finish() on any call in the same reactor turn, because the replica may be
+    // further up the stack and is not reentrant.
     virtual void on_ready() = 0;
   };
 
   virtual ~PendingCall() = default;
   virtual void begin(Listener& listener) = 0;
-  // After on_ready(). Otherwise the call needs a coroutine after all: finish().
+  // Returns true if the outcome is available. Call this after on_ready(). If it returns false, the caller must co_await
+  // finish().
   [[nodiscard]] virtual bool is_done() const = 0;
   virtual net::Awaitable<void> finish() = 0;
-  // Once done.
+  // Returns the outcome. Call this only when the call is done.
   [[nodiscard]] virtual OutcomeOrRefusal&& take_outcome() = 0;
 };
 
-// Takes a call from its beginning to its outcome, for a coroutine.
+// Starts `call`, waits until it is done, and returns its outcome. This adapts a PendingCall for use in a coroutine.
 net::Awaitable<OutcomeOrRefusal> await_outcome(std::unique_ptr<PendingCall> call);
 
 class ClientStream : public Stream<api::Request, api::Response> {
  public:
-  // For a message that cannot be read: tells the client why, cancels the method, and throws operation_aborted.
+  // Rejects a request message that cannot be parsed. It sends `refusal` to the client, cancels the method, and throws
+  // operation_aborted.
   [[noreturn]] virtual void refuse(const api::Status& refusal) = 0;
 };
 
@@ -84,21 +96,23 @@ struct PageRequest {
   status::Page page;
   std::string path;
   std::string body;
-  bool is_local = false;  // see net::HttpRequest
+  bool is_local = false;  // True if the request arrived on the member's local Unix socket (see net::HttpRequest).
 };
 
-// What the arguments refer to lives as long as the call.
+// The interface through which the gateways call the services. Everything that is passed by pointer or reference must
+// stay alive until the call ends.
 class Boundary {
  public:
   virtual ~Boundary() = default;
 
-  // Takes the content of `request`, which was decoded for this method. Notes the stages of a write in `context`.
+  // Creates a unary call. `request` must have been decoded for `method`, and the call moves its content out. For a
+  // write, the call records the time of each stage in `context`.
   [[nodiscard]] virtual std::unique_ptr<PendingCall> open(const api::Method& method, api::Request& request,
                                                           CallContext& context) = 0;
-  // For a method that gives a stream.
+  // Runs a method that responds with a stream.
   virtual net::Awaitable<StreamEnd> stream(const api::Method* method, ClientStream* client, CallContext* context) = 0;
   virtual net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context) = 0;
-  // Counts a call that the gateway has refused itself.
+  // Counts a call in the metrics that the gateway has refused without passing it to the services.
   virtual void note_refusal(const api::Method& method, api::GrpcCode code) = 0;
 };
 

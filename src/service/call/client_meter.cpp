@@ -9,11 +9,13 @@
 namespace whitewater::service {
 namespace {
 
-constexpr std::size_t closed_connections_min = 1024;  // before they are worth a pass
-// A connection without a name is listed by itself from this part of the member's calls, bytes or watches on.
+// Between samples, the table is scanned for closed connections only after it has grown by at least this many entries.
+constexpr std::size_t closed_connections_min = 1024;
+// An anonymous connection gets its own line in the statistics if it has more than 1/listed_part of the member's calls,
+// bytes or watches.
 constexpr std::uint64_t listed_part = 10;
 
-// Never zero.
+// Returns a hash of `name` that is never zero.
 std::uint64_t number_for(std::string_view name) { return std::hash<std::string_view>()(name) | 1U; }
 
 bool stands_out(const status::ClientCounts& own, const status::ClientCounts& all) {
@@ -47,7 +49,8 @@ std::string_view ClientMeter::name_of(const Caller& caller) const {
   return found != connections_.end() ? std::string_view(found->second.name) : std::string_view();
 }
 
-// A proxy may carry the calls of several users on one connection.
+// Updates the name under which the connection is counted. The name can change, because a proxy may send the calls of
+// several users over one connection.
 void ClientMeter::identify(Connection& connection, const Caller& caller) {
   const std::string_view user = host_.guard().user_of_token(caller.token);
   connection.token = user.empty() ? std::string_view() : std::string_view(caller.token);

@@ -1,5 +1,7 @@
-// ClientMeter: who the client of a call is, and what each client does. A client is its user, else its certificate, else its
-// connection: behind a proxy all share one address. It admits nobody; that is the Guard. Owned by Services; the replica's thread.
+// ClientMeter determines which client a call belongs to, and keeps statistics for each client. A client is identified
+// by its user, or else by its certificate, or else by its connection. Addresses are unsuitable, because all clients
+// behind a proxy share one. Access control is not done here but in the Guard. Services owns this object, and it runs on
+// the replica's thread.
 #pragma once
 
 #include <boost/unordered/unordered_node_map.hpp>
@@ -17,20 +19,21 @@ namespace whitewater::service {
 
 class ClientMeter {
  public:
-  // A client with more gets no new stream while the memory of the connections is short.
+  // A client that has this many open streams cannot open another one while the memory for connections is short.
   static constexpr std::size_t modest_streams_max = 64;
 
-  // Both outlive it; `share` may be null.
+  // `host` and `share` must outlive the meter. `share` may be null.
   ClientMeter(Host& host, const net::ClientShare* share) : host_(host), share_(share) {}
 
-  // Counts a call, and sets its caller's flow.
+  // Counts a call for its client, and sets `caller.flow`, which identifies the client for fair queueing.
   void on_call(Caller& caller, status::CallKind kind);
 
-  // The name of the user or the certificate with which the caller's connection was last used; empty if there is none.
+  // Returns the user name or certificate name that was last used on the caller's connection, or an empty string if
+  // there is none.
   [[nodiscard]] std::string_view name_of(const Caller& caller) const;
 
-  // Counts a stream for its client while it lives. Clients without a name count by their address here, because a leak opens
-  // many connections.
+  // An OpenStream counts one stream against its client's limit for as long as the object exists. Anonymous clients are
+  // grouped by address for this limit, because a client that leaks streams often opens many connections.
   class OpenStream {
    public:
     OpenStream(ClientMeter& meter, const Caller& caller);
@@ -46,7 +49,8 @@ class ClientMeter {
     bool is_admitted_ = true;
   };
 
-  // Once in each status::sample_interval: first the watches of every stream, then the end.
+  // These two functions end a sampling period, once per status::sample_interval. First call add_watches() for every
+  // watch stream, and then call end_sample().
   void add_watches(const Caller& caller, std::size_t count);
   void end_sample(base::Duration length);
   [[nodiscard]] const status::BusyClients& busy() const { return busy_; }
@@ -54,11 +58,11 @@ class ClientMeter {
  private:
   struct Connection {
     std::shared_ptr<const net::Origin> origin;
-    std::string token;         // that has proved `name`
-    std::string name;          // of its last call
-    std::uint64_t client = 0;  // stands for that name
+    std::string token;         // The auth token from which `name` was derived, if any.
+    std::string name;          // The user name or certificate name of the connection's last call.
+    std::uint64_t client = 0;  // A hash of `name`, or zero if the name is empty.
     status::ClientCounts counts;
-    net::Traffic counted;  // of the origin's
+    net::Traffic counted;  // The part of the origin's traffic that has already been counted.
 
     [[nodiscard]] bool is_closed() const { return origin.use_count() == 1; }
     void take_traffic();
@@ -71,8 +75,9 @@ class ClientMeter {
   Host& host_;
   const net::ClientShare* share_;
   boost::unordered_node_map<const net::Origin*, Connection> connections_;
-  std::size_t open_count_ = 0;                              // when the closed ones were last forgotten
-  std::unordered_map<std::uint64_t, std::size_t> streams_;  // by owner
+  std::size_t open_count_ = 0;  // The number of connections that were open after the last forget_closed().
+  // The number of open streams of each client, keyed by OpenStream::owner_.
+  std::unordered_map<std::uint64_t, std::size_t> streams_;
   status::BusyClients busy_;
 };
 

@@ -1,5 +1,6 @@
-// CoroutineCall: a unary call that a coroutine serves, as all but those of KV are. One that meets damage is refused: none
-// of them reads a record after it has written. The replica's thread.
+// CoroutineCall is a unary call that is served by a coroutine, as all unary calls outside the KV service are. If the
+// coroutine hits a damaged record, the call is refused. That is safe because none of these methods reads a record after
+// it has written. It is used on the replica's thread.
 #pragma once
 
 #include <optional>
@@ -13,7 +14,7 @@ namespace whitewater::service {
 class CoroutineCall final : public PendingCall {
  public:
   explicit CoroutineCall(net::Awaitable<OutcomeOrRefusal> coroutine) : coroutine_(std::move(coroutine)) {}
-  // A call that is refused before it reaches its method.
+  // Creates a call that has already failed with `refusal`, for a request that is refused before it reaches its handler.
   explicit CoroutineCall(api::Status refusal) : outcome_(std::move(refusal)) {}
 
   void begin(Listener& listener) override { listener.on_ready(); }

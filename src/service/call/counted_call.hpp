@@ -1,5 +1,5 @@
-// CountedCall: counts a call in the metrics however it ends. One that is cancelled ends by an exception, or is destroyed.
-// The replica's thread.
+// CountedCall counts a call in the metrics. It counts the end in its destructor, because a cancelled call ends with an
+// exception or is simply destroyed. It is used on the replica's thread.
 #pragma once
 
 #include "service/call/call.hpp"
@@ -12,7 +12,8 @@ class CountedCall {
   CountedCall(status::ServerMetrics& metrics, const api::Method& method) : metrics_(metrics), method_(method) {
     metrics_.on_started(method_);
   }
-  // Also counts a refusal for its client. `caller` outlives it.
+  // With this constructor, a `resource_exhausted` error is also counted in the statistics of the caller's connection.
+  // `caller` must outlive this object.
   CountedCall(status::ServerMetrics& metrics, const api::Method& method, const Caller& caller)
       : CountedCall(metrics, method) {
     origin_ = caller.origin.get();
@@ -24,7 +25,7 @@ class CountedCall {
   CountedCall(const CountedCall&) = delete;
   CountedCall& operator=(const CountedCall&) = delete;
 
-  // Of a unary call.
+  // Records the latency of a unary call in the metrics and, for a write, the duration of each stage.
   void record_times(const StageClock& clock, base::Instant answered);
 
   api::GrpcCode code = api::GrpcCode::canceled;

@@ -1,4 +1,4 @@
-// Ends a call at the deadline that its caller has stated. The replica's thread.
+// These helpers cancel a call when the deadline that its client has set expires. They run on the replica's thread.
 #pragma once
 
 #include <utility>

@@ -11,7 +11,8 @@
 namespace whitewater::service {
 namespace {
 
-// An operator needs these methods to examine a member that takes no clients, and to save its data.
+// Returns true for the methods that an operator needs in order to examine a member that refuses clients, and to save
+// its data.
 bool is_for_operators(const api::Method& method) {
   const std::string_view name = method.name;
   return name.starts_with("/etcdserverpb.Maintenance/") || name.starts_with("/grpc.health.") ||
@@ -48,7 +49,8 @@ std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Re
                                        std::make_unique<CoroutineCall>(std::move(*refused)));
   }
   context.clock.parsed = net::now();
-  const SlowLog::Key key = SlowLog::key_of(request);  // before the handler takes the request
+  // Copy the key for the slow-request log now, because the handler moves the request's content out.
+  const SlowLog::Key key = SlowLog::key_of(request);
   auto served = host_.is_restarting()
                     ? std::make_unique<CoroutineCall>(serve_after_restart(&method, &request, &context))
                     : serve(method, request, context);
@@ -99,11 +101,13 @@ net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientSt
 net::Awaitable<api::HttpAnswer> Dispatcher::page(PageRequest request, CallContext* context) {
   net::assert_thread(replica_thread_);
   if (lacks_wanted_leader(*context)) co_return api::to_answer(api::to_status(api::Error::no_leader));
-  // Probes and metrics are open to everybody, and other pages link to them.
+  // Probes and metrics are exempt from the check of cross-site requests, because they are public and other web pages
+  // link to them.
   if (context->caller.borrows_certificate && !status::leads_to<status::Probe, status::MetricsPage>(request.page)) {
     if (auto refused = host_.guard().judge_borrower(context->caller, request.path)) co_return api::to_answer(*refused);
   }
-  // These tell why a caller is refused, and name no key. The Unix socket serves only those who can read the disk.
+  // Two kinds of requests skip the certificate check. The pages listed here explain why a caller is refused, and
+  // contain no keys. Requests on the Unix socket come only from users who can read the disk anyway.
   const bool is_about_process =
       status::leads_to<status::Probe, status::MetricsPage, status::MemberTablePage, status::DoctorPage,
                        status::DoorPage, status::StandbyPage>(request.page);
@@ -120,7 +124,8 @@ void Dispatcher::note_refusal(const api::Method& method, api::GrpcCode code) {
   counted.code = code;
 }
 
-// A client that asks for a leader does not want to wait for one.
+// Returns true if the call requires a leader ("hasleader") and this member has none. Such a client wants an error at
+// once, and does not want to wait for an election.
 bool Dispatcher::lacks_wanted_leader(const CallContext& context) {
   return context.requires_leader && !context.is_resumed && !host_.guard().expects_leader();
 }

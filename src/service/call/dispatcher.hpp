@@ -1,6 +1,8 @@
-// Dispatcher: what holds for every call, whatever its method and protocol: its deadline, "hasleader", a borrowed
-// certificate, its client, a sickness, a restart, status::calls::any, and the metrics. Then it calls the method's handler.
-// Owned by Services; the replica's thread.
+// Dispatcher does the work that is common to all calls, whatever their method and protocol, and then calls the method's
+// handler. It enforces the deadline and the "hasleader" metadata, checks cross-site requests that use a browser's
+// certificate, identifies the client, and updates the metrics. It diverts calls from a sick member, delays them during
+// a restart, and refuses them if the member cannot serve status::calls::any. Services owns this object, and it runs on
+// the replica's thread.
 #pragma once
 
 #include <functional>
@@ -20,7 +22,8 @@ using UnaryHandler = std::function<std::unique_ptr<PendingCall>(const api::Metho
 using StreamHandler = std::function<net::Awaitable<StreamEnd>(const api::Method*, ClientStream*, CallContext*)>;
 using PageHandler = std::function<net::Awaitable<api::HttpAnswer>(PageRequest, CallContext*)>;
 
-// One method of src/api/proto, and the function that serves it. handlers.hpp makes rows.
+// An entry of the dispatch table: one method of src/api/proto and its handler. Use the functions in handlers.hpp to
+// create rows.
 struct Row {
   std::string_view method;
   std::variant<UnaryHandler, StreamHandler> handler;
@@ -28,7 +31,8 @@ struct Row {
 
 class Dispatcher final : public Boundary {
  public:
-  // The references outlive it. A method without a row is refused as unimplemented.
+  // All reference arguments must outlive the dispatcher. A method that has no entry in `rows` is refused as
+  // unimplemented.
   Dispatcher(net::Executor replica_thread, std::vector<Row> rows, PageHandler pages, Host& host,
              status::ServerMetrics& metrics, ClientMeter& clients, Diversion& diversion, SlowLog& slow_log);
 
@@ -45,12 +49,13 @@ class Dispatcher final : public Boundary {
                                                        CallContext* context);
   [[nodiscard]] bool lacks_wanted_leader(const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const CallContext& context);
-  // Asked immediately before a handler runs, because the state may change while a call waits for a restart.
+  // Returns an error if the member's current state does not allow `method`. It is called immediately before a handler
+  // runs, because the state may change while a call waits for the member to finish restarting.
   [[nodiscard]] std::optional<api::Status> refusal_by_state(const api::Method& method);
   [[nodiscard]] std::optional<api::Status> refusal_of_stream(const api::Method& method, CallContext& context);
 
   net::Executor replica_thread_;
-  std::vector<Row> rows_;  // by api::Method::index
+  std::vector<Row> rows_;  // The dispatch table, indexed by api::Method::index.
   PageHandler pages_;
   Host& host_;
   status::ServerMetrics& metrics_;

@@ -17,12 +17,14 @@ constexpr std::string_view list_method = "/etcdserverpb.KV/RangeStream";
 constexpr std::string_view watch_method = "/etcdserverpb.Watch/Watch";
 constexpr std::string_view keep_alive_method = "/etcdserverpb.Lease/LeaseKeepAlive";
 constexpr base::Duration resume_time = base::seconds(1);
-// A renewal waits so long for a leader by default. The words "no leader" end some keep-alives for good, so they must not come earlier.
-// That holds also during the election that follows the sickness.
+// For this long after a partition begins, a keep-alive stream may start without a leader. That is how long a lease
+// renewal waits for a leader by default. The "no leader" error must not come earlier, even during the election after
+// the partition, because some clients stop renewing for good when they get it.
 constexpr base::Duration renewal_time = base::seconds(7);
 
-// gRPC repeats a stream that has not begun only once, and the next member may be cut off too. Two of these waits together are as long
-// as the list would wait for a leader at etcd.
+// The longest time for which a partitioned member delays a RangeStream call before refusing it. gRPC retries a stream
+// that has not started only once, and the next member may be partitioned too. Two of these delays add up to the time
+// for which etcd would let the request wait for a leader.
 constexpr base::Duration list_wait_max = base::milliseconds(3500);
 
 Severity severity_of(base::Symptom symptom) {
@@ -32,7 +34,8 @@ Severity severity_of(base::Symptom symptom) {
 
 api::Status refuse_stream() { return to_be_repeated({api::GrpcCode::unavailable, "etcdserver: this member is sick"}); }
 
-// Maintenance and health are questions about this very member.
+// Returns false for the requests that this member answers alone: serializable reads, and the Maintenance and health
+// methods, which are about this particular member.
 bool needs_cluster(const api::Method& method, const api::Request& request) {
   if (const auto* range = std::get_if<kv::RangeRequest>(&request)) return !range->serializable;
   if (const auto* txn = std::get_if<kv::TxnRequest>(&request)) return !kv::is_serializable(*txn);
@@ -56,8 +59,8 @@ Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan) {
   return callers_at(std::move(origins));
 }
 
-// Returns a predicate for the callers whose LeaseKeepAlive streams this member closes when it carries out `plan`. Closing one has a
-// cost: the Go client waits for half a second before it renews its leases again.
+// Returns a predicate for the callers whose LeaseKeepAlive streams this member closes when it carries out `plan`.
+// Closing such a stream has a cost, because the Go client waits for half a second before it renews its leases again.
 // - A member with a stalled disk can still renew leases, so it closes only the streams of clients that have other endpoints.
 // - A member that is cut off cannot renew leases, so it closes the streams on every connection that it ends.
 // - A member with Severity::late does the same. It ends a connection only if the client has other endpoints, or if the connection
@@ -88,11 +91,13 @@ struct Diversion::HeldList {
   bool is_refused = false;
 };
 
-// A connection's streams end one look after its watches were told their progress, together with its GOAWAY. The client then has
-// no connection to this member at which it could open them again.
+// Moving a connection takes two calls of look(). The first sends a progress notification to its watches. The second
+// closes its streams and orders its GOAWAY at the same time, so that the client cannot reopen the streams on a
+// connection to this member.
 Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers) {
   const bool is_sick = symptom != base::Symptom::none;
-  // The member that has failed may be the only other endpoint of a client that was sent away.
+  // Losing a healthy peer matters, because that peer may have been the only other endpoint of a client that this member
+  // has diverted.
   const bool has_lost_peer = healthy_peers < std::exchange(healthy_peers_, healthy_peers);
   Orders orders;
   orders.ends_waits = fsm_ && (!is_sick || has_lost_peer);
@@ -133,7 +138,8 @@ Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std:
   return orders;
 }
 
-// Pings leave at once. They stand first, because a server carries out only the last order for a connection.
+// Moves the pings of `plan` into `orders`, so that they are sent at once, and keeps the rest of the plan for the next
+// look(). The pings go to the front of `orders`, because a server executes only the last order for each connection.
 void Diversion::prepare(DiversionFsm::Plan plan, std::vector<net::ConnectionOrder>& orders) {
   const auto pings = std::ranges::partition(plan.orders, [](const auto& order) { return order.kind != Kind::ping; });
   orders.insert(orders.begin(), pings.begin(), pings.end());

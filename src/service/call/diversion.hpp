@@ -1,5 +1,6 @@
-// Diversion: sends the clients of a sick member to the others. It knows which calls that concerns, and in which words they are
-// refused. The DiversionFsm decides. Owned by Services; the replica's thread.
+// Diversion moves the clients of a sick member (one that is slow, stalled or partitioned) to the other members. This
+// class determines which calls are affected and which error they get, while DiversionFsm makes the decisions for each
+// connection. Services owns this object, and it runs on the replica's thread.
 #pragma once
 
 #include <functional>
@@ -18,47 +19,57 @@ class Diversion {
  public:
   using Visit = std::function<void(const Caller&)>;
   using IsChosen = std::function<bool(const Caller&)>;
-  // The open streams of watches and of keep-alives.
+  // Callbacks that give access to the open watch streams and lease keep-alive streams.
   struct Streams {
     std::function<void(const Visit&)> for_each_watch;
     std::function<void(const Visit&)> for_each_keep_alive;
-    std::function<void(const IsChosen&)> prepare_watches;                         // for their end
-    std::function<std::size_t(const IsChosen&, const api::Status&)> end_watches;  // how many of them required a leader
+    // Prepares the chosen watch streams for being closed, by sending them a progress notification.
+    std::function<void(const IsChosen&)> prepare_watches;
+    // Closes the chosen watch streams, and returns how many of them required a leader.
+    std::function<std::size_t(const IsChosen&, const api::Status&)> end_watches;
     std::function<void(const IsChosen&, const api::Status&)> end_keep_alives;
   };
 
-  // What the connections' threads have to do after a look.
+  // The result of look(): the actions that the network threads must take on client connections.
   struct Orders {
-    // Set once in a sickness: all HTTP/2 connections get a GOAWAY, including the idle ones that the DiversionFsm has never seen. The
-    // connections named here are left out, because a list waits on them.
+    // When this is set, every HTTP/2 connection gets a GOAWAY, including idle ones that the DiversionFsm has never
+    // seen. The connections in the list are exempt, because a RangeStream call is waiting on them. It is set once per
+    // period of sickness.
     std::optional<std::vector<DiversionFsm::Origin>> reconnect_all_except;
-    bool closes_after_answers = false;  // while this is set, each HTTP/1.1 answer closes its connection
-    bool ends_waits = false;            // the connections that are kept waiting are to be served
+    // While this is true, each HTTP/1.1 connection is closed after its next response.
+    bool closes_after_answers = false;
+    bool ends_waits = false;  // If this is true, the new connections that the member has kept waiting are served now.
     std::vector<net::ConnectionOrder> connections;
   };
 
-  // `leader_timeout` is that of WatchOptions.
+  // `leader_timeout` must equal WatchOptions::leader_timeout.
   Diversion(Streams streams, base::Duration leader_timeout)
       : streams_(std::move(streams)), leader_timeout_(leader_timeout) {}
 
-  // Call this ten times a second. It returns what the network threads must do with the connections. Before it returns an order to
-  // reconnect, it ends those streams of that connection which should move to another member.
+  // Call this ten times a second with the member's current symptom. It returns the actions that the network threads
+  // must take on client connections. Before it orders a connection to reconnect, it closes those streams of the
+  // connection that should move to another member.
   [[nodiscard]] Orders look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers);
   [[nodiscard]] bool is_cut_off() const { return fsm_ && fsm_->severity() == DiversionFsm::Severity::cut_off; }
   [[nodiscard]] bool is_on() const { return fsm_.has_value(); }
 
-  // These return the refusal of a call or a stream, if it gets one. Ask before any of its work has begun.
+  // These two functions return the error for a call or a stream that should go to another member, or nullopt if it
+  // should be served here. Call them before any work for the request has started.
   [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const api::Request& request,
                                                       const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of_stream(const api::Method& method, const CallContext& context);
-  // A streamed list at a member that is cut off waits before it begins. Returns a refusal unless the member has recovered meanwhile.
+  // A partitioned member delays a RangeStream call before it starts. holds() returns true if the call must be delayed.
+  // hold() waits, and then returns an error unless the member has recovered in the meantime.
   [[nodiscard]] bool holds(const api::Method& method, const CallContext& context) const;
   net::Awaitable<std::optional<api::Status>> hold(const CallContext* context);
-  // A stream that requires a leader does without one for a while. One that this member has ended must get that time too.
+  // Returns true if a stream that requires a leader may start without one, because this member has probably just closed
+  // its predecessor. An open stream survives for a grace period without a leader, and a stream that the client had to
+  // reopen must get that period too.
   [[nodiscard]] bool may_be_resumed(const api::Method& method, const CallContext& context) const;
   void on_resumed(const api::Method& method);
 
-  // The counters of refused calls and streams, and of connections that were told to reconnect.
+  // calls() returns the number of calls and streams that were refused. connections() returns the number of connections
+  // that were told to reconnect.
   [[nodiscard]] std::uint64_t calls() const { return calls_; }
   [[nodiscard]] std::uint64_t connections() const { return connections_; }
 
@@ -74,7 +85,7 @@ class Diversion {
   std::optional<DiversionFsm> fsm_;
   bool have_all_reconnected_ = false;
   std::size_t healthy_peers_ = 0;
-  DiversionFsm::Plan prepared_;  // the last look()'s plan without its pings; the next look() carries it out
+  DiversionFsm::Plan prepared_;  // The plan from the last look(), without its pings. The next look() executes it.
   std::list<HeldList*> lists_;
   std::size_t resumable_ = 0;
   base::Instant resumable_until_;

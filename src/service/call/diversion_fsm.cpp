@@ -18,28 +18,36 @@ constexpr unsigned returns_max = 12;
 // Refusals may delay a call by its time-out divided by `timeout_parts`, and by at most `cost_max`.
 constexpr int timeout_parts = 8;
 constexpr base::Duration cost_max = base::seconds(1);
-// A member that is cut off could not serve the call anyway. But the call needs time to come back, or it would seem to stay away.
+// At a partitioned member, refusals may delay a call by its timeout divided by this number. The share is large because
+// the member could not serve the call anyway. But the call must keep enough time for a retry, or it would seem to have
+// moved to another member.
 constexpr int cut_off_timeout_parts = 2;
-// gRPC rounds longer time-outs, so that an attempt does not show in them.
+// A timeout of this length or more is treated as no timeout. gRPC rounds such timeouts so coarsely that a retry cannot
+// be recognized by its shorter timeout.
 constexpr base::Duration timeout_max = base::seconds(3600);
 // Bounds the refused calls that are tracked over all connections. Beyond this limit, new calls are served instead of refused.
 constexpr std::size_t remembered_calls_max = 32'768;
 
-// A PING leaves at each look. The second acknowledgement after a refusal proves that the client has got the refusal, and the others
-// give it 300 ms to come back.
+// A refused call counts as having moved to another member if it has not come back after this many PING
+// acknowledgements. One PING is sent per look(). The second acknowledgement proves that the client has received the
+// refusal, and the remaining three give it 300 ms to retry.
 constexpr std::uint64_t absent_acks = 5;
-// One call may stay away because its caller has given up, and several may be given up together.
+// A client is assumed to have other endpoints once this many look() calls have found refused calls that never came
+// back. One finding is not enough, because the application may have cancelled a call, or several calls at once.
 constexpr unsigned departures_min = 3;
-// Of the calls of a client with several endpoints, at least half stay away.
+// Refused calls that never came back count as evidence of other endpoints only if there were at most this many retries
+// here for each of them. A client with several endpoints sends at least half of its retries elsewhere.
 constexpr unsigned returns_per_departure_max = 3;
 
 constexpr unsigned refused_watches_max = 4;
 constexpr base::Duration refused_watch_lifetime = base::seconds(1);
-// Packet loss cuts a member off for moments, and a new connection over the same lossy link would cost more calls than waiting does.
-// So a client that only makes calls is asked to reconnect after this time. A call of five seconds that began with the fault has
-// failed by then, and the next one takes a new connection.
+// A client without streams is told to reconnect only after the sickness has lasted this long. Packet loss partitions a
+// member for short moments, and reconnecting over the same lossy link would fail more calls than waiting does. A call
+// with a five-second timeout that started with the fault has failed by this time, and the next call uses a new
+// connection.
 constexpr base::Duration reconnect_delay = base::seconds(4);
-// A client that comes back through a load balancer gets its next chance after as long as the sickness had lasted, within these bounds.
+// A load balancer may route a reconnecting client back to this member. The client is then told to reconnect again after
+// as long as the sickness had lasted when it connected, but within these two bounds.
 constexpr base::Duration stay_min = base::seconds(1);
 constexpr base::Duration stay_max = base::seconds(10);
 
@@ -85,8 +93,9 @@ bool DiversionFsm::refuses(const Origin& origin, Call call) {
   return true;
 }
 
-// A new call with the same bytes has its whole time-out, and a repeated one has a little less than at its last attempt. Without a
-// time-out they look alike.
+// Returns the refused call of which `call` is a retry, or refused.end(). A retry has slightly less time left than its
+// previous attempt, whereas a new call with the same bytes has its full timeout. Without a timeout the two cannot be
+// told apart.
 DiversionFsm::RefusedCalls::iterator DiversionFsm::find_earlier(RefusedCalls& refused, const Call& call) {
   const auto at_least = call.timeout ? std::optional(*call.timeout + pause_min) : std::nullopt;
   const auto found = refused.lower_bound({call.fingerprint, at_least});
@@ -107,7 +116,8 @@ bool DiversionFsm::can_afford_refusal(const net::Origin& origin, const Refused& 
 
 bool DiversionFsm::refuses_watch(base::Instant now, const Origin& origin) {
   Connection& connection = find(origin);
-  connection.have_watches_moved = true;  // a watch that is taken after all is not ended again
+  // Mark the watches as moved, so that a watch stream that is accepted below is not closed again by look().
+  connection.have_watches_moved = true;
   if (now - connection.watch_refused_at >= refused_watch_lifetime) connection.refused_watches = 0;
   if (connection.stays || connection.refused_watches == refused_watches_max) return false;
   ++connection.refused_watches;
@@ -131,7 +141,9 @@ void DiversionFsm::forget_departures() {
   }
 }
 
-// A call that has come back at all is no departure, even if it then stays away: its client may only have run out of attempts.
+// Evaluates the refused calls whose time to come back has passed, and updates the connection's counters. A call that
+// has come back at least once never counts as having moved to another member, because its client may simply have run
+// out of retries.
 void DiversionFsm::count_outcomes(Connection& connection, std::uint64_t acks) {
   unsigned returns = 0;
   unsigned departed = 0;
@@ -194,7 +206,8 @@ DiversionFsm::Plan DiversionFsm::look(base::Instant now) {
       connection.refused.clear();
       connection.served.clear();
     } else if (has_watches_to_move(connection) && connection.is_measured(*origin)) {
-      // A client that answers no PING could not open its watches again, although their events may still reach it.
+      // Watches are closed only after the client has answered a PING. A client that answers no PINGs could not reopen
+      // them, although it may still be receiving their events.
       connection.have_watches_moved = true;
       plan.moved_watches.push_back(origin);
     }

@@ -1,13 +1,16 @@
-// DiversionFsm: which calls a sick member refuses, and which connections it ends (docs/decisions/0026). One exists for as long
-// as a sickness keeps its severity. Pure.
+// DiversionFsm decides which calls a sick member refuses and which connections it closes, in order to move its clients
+// to healthy members (docs/decisions/0026). An instance exists for as long as the severity of the sickness stays the
+// same. It does no I/O.
 //
-// A client does not say whether it has other endpoints. But etcd's Go client repeats a call that was refused in certain words,
-// at its next endpoint. So a connection whose refused calls keep coming back has no other place to go, and is served as ever. A
-// connection whose refused calls stay away is ended, and the next one of that client is kept waiting.
+// A client does not reveal whether it has other endpoints, so the member tests for that. etcd's Go client retries a
+// call at its next endpoint if the call fails with a certain error message. If the refused calls of a connection keep
+// coming back, the client has no other endpoint, and the member serves it normally. If they do not come back, the
+// member closes the connection and keeps that client's next connection waiting.
 //
-// The test must not fail a call that would have been served. So the connection's round trip is measured by PINGs, and refusals may
-// use only a small part of a call's time-out. The PINGs are also the test's clock: while the client's link is down, or either
-// process stands still, no call counts as having stayed away.
+// The test must not fail a call that would otherwise have succeeded. So HTTP/2 PINGs measure the connection's
+// round-trip time, and refusals may use up only a small part of a call's timeout. The PINGs also serve as the test's
+// clock. While the client's link is down or either process is stalled, no call counts as having moved to another
+// member.
 #pragma once
 
 #include <cstdint>
@@ -26,11 +29,16 @@ class DiversionFsm {
  public:
   using Origin = std::shared_ptr<const net::Origin>;
 
-  // What a client would get from a member of etcd in this state decides how much may be asked of it.
+  // How sick the member is. How much disruption a client may be put through depends on the service that it would get
+  // from an etcd member in the same state.
   enum class Severity : std::uint8_t {
-    late,     // calls are answered, so only a client that has other endpoints is told to reconnect
-    stalled,  // etcd would answer no call, so every client is told to reconnect: it may have come through a load balancer
-    cut_off,  // the same, and this member answers none either
+    late,  // The member answers calls, but slowly. Only clients that have other endpoints are told to reconnect.
+    // The member's disk is stalled, so etcd would answer no call. Every client is told to reconnect, because a load
+    // balancer may then route it to another member.
+    stalled,
+    // The member is partitioned, and cannot answer calls that need the cluster. As with `stalled`, every client is told
+    // to reconnect.
+    cut_off,
   };
 
   struct Call {
@@ -41,52 +49,64 @@ class DiversionFsm {
 
   struct Plan {
     std::vector<net::ConnectionOrder> orders;
-    std::vector<Origin> moved_watches;  // the watches of these connections are to end, and the connections stay
+    // The connections that stay open, but whose watch streams must be closed so that the client reopens them at another
+    // member.
+    std::vector<Origin> moved_watches;
   };
 
   DiversionFsm(base::Instant now, Severity severity) : began_(now), severity_(severity) {}
 
   [[nodiscard]] base::Instant began() const { return began_; }
   [[nodiscard]] Severity severity() const { return severity_; }
-  // Whether the sickness is severe enough, and has lasted long enough, that all clients should reconnect.
+  // Returns true if the sickness is severe enough, and has lasted long enough, that all clients should reconnect.
   [[nodiscard]] bool should_all_reconnect(base::Instant now) const;
-  // Whether to refuse this call. Ask for each call that needs the cluster, before any of its work has begun.
+  // Returns true if this call should be refused, so that the client retries it at another endpoint. Call this for each
+  // call that needs the cluster, before any work for it has started.
   [[nodiscard]] bool refuses(const Origin& origin, Call call);
-  // Whether to refuse a new watch stream. Ask only for clients that reopen a refused stream.
+  // Returns true if a new watch stream should be refused. Call this only for clients that reopen a refused stream.
   [[nodiscard]] bool refuses_watch(base::Instant now, const Origin& origin);
   // Call this before each look(), for each stream that another member would serve better.
   void on_stream(const Origin& origin);
-  // Call this before each look(), for each stream of lease renewals, while this member's links are known to drop large packets. One
-  // large request then blocks everything after it on its connection. A connection that stops answering PINGs is told to reconnect.
+  // Call this before each look() for each lease keep-alive stream, while this member's links are known to drop large
+  // packets. In that state one large request blocks everything after it on its connection, including the renewals. If
+  // the connection stops answering PINGs, it is told to reconnect.
   void on_renewals_at_risk(const Origin& origin);
-  // A streamed list waits on this connection, and is refused when the connection is told to reconnect. That happens at `due`, or
-  // earlier if the client proves to have other endpoints.
+  // Records that a RangeStream call is being delayed on this connection. The call is refused when the connection is
+  // told to reconnect. That happens at `due`, or earlier if the client turns out to have other endpoints.
   void on_list(const Origin& origin, base::Instant due);
-  // Another member has failed, so a call that has stayed away proves nothing any more.
+  // Discards the evidence that clients have retried their calls at other endpoints. Call this when another member has
+  // failed, because those endpoints may no longer work.
   void forget_departures();
-  // Call this ten times a second. It evaluates each connection, and returns the orders for them and the watches to end.
+  // Evaluates every connection, and returns the orders for the connections and the watches to close. Call this ten
+  // times a second.
   [[nodiscard]] Plan look(base::Instant now);
 
  private:
   struct Refused {
     std::optional<base::Duration> first_timeout;
     unsigned returns = 0;
-    std::uint64_t acks = 0;  // how many PINGs its connection had acknowledged at the call's last attempt
+    std::uint64_t acks = 0;  // The number of PINGs that the connection had acknowledged at the call's last attempt.
   };
-  // Refused calls are sorted by their fingerprint, and then by the time-out of their last attempt.
+  // The key of a refused call: its fingerprint, and then the timeout of its last attempt.
   using Key = std::pair<std::uint64_t, std::optional<base::Duration>>;
   using RefusedCalls = std::multimap<Key, Refused>;
   struct Connection {
-    std::uint64_t stale_acks = 0;  // PINGs from before the sickness, which say nothing about the present round trip
-    bool stays = false;            // the client would not retry at another endpoint, so its calls are served
-    bool has_call = false;         // a call has arrived since the last look()
+    // The number of PINGs that were acknowledged before the sickness. They say nothing about the current round-trip
+    // time.
+    std::uint64_t stale_acks = 0;
+    bool stays = false;  // True if the client would not retry at another endpoint, so that its calls are served here.
+    bool has_call = false;  // True if a call has arrived since the last look().
     bool has_stream = false;
     bool have_watches_moved = false;
     RefusedCalls refused{};
     std::vector<Refused>
-        served{};             // calls that were served after refusals; count_outcomes() treats them like `refused`
-    unsigned returns = 0;     // retries at this member since the last departure
-    unsigned departures = 0;  // the number of look()s that found refused calls which were not retried here
+        // The calls that were refused at first and then served. count_outcomes() evaluates them like those in
+        // `refused`.
+        served{};
+    // The number of retries that came back to this member since `departures` was last incremented.
+    unsigned returns = 0;
+    // The number of look() calls that found refused calls which the client had not retried at this member.
+    unsigned departures = 0;
     unsigned refused_watches = 0;
     base::Instant watch_refused_at{};
     std::optional<base::Instant> list_due{};
@@ -111,7 +131,8 @@ class DiversionFsm {
   base::Instant began_;
   Severity severity_;
   std::map<std::weak_ptr<const net::Origin>, Connection, std::owner_less<>> connections_;
-  std::size_t remembered_calls_ = 0;  // the refused calls that all connections track; exact after each look()
+  // The number of refused calls that are tracked over all connections. It is exact only right after a look().
+  std::size_t remembered_calls_ = 0;
 };
 
 }  // namespace whitewater::service

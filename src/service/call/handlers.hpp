@@ -1,6 +1,7 @@
-// Makes a row of the dispatcher from a member function of a service. The function's types tell the rest: a request or a
-// response is a struct of api::Request and api::Response, or else a generated message, which crosses as api::Encoded.
-// The replica's thread.
+// The row() functions create an entry of the dispatch table from a member function of a service. The function's
+// signature determines how messages are converted. A request or response type is either an alternative of api::Request
+// or api::Response, or a generated protobuf message, which is passed in serialized form as api::Encoded. The handlers
+// run on the replica's thread.
 #pragma once
 
 #include <google/protobuf/message_lite.h>
@@ -95,7 +96,7 @@ void check_types(std::string_view name) {
 
 }  // namespace detail
 
-// `service` outlives the row.
+// Returns the dispatch table entry for a unary method that a coroutine serves. `service` must outlive the entry.
 template <class Service, class Request, class Response>
 [[nodiscard]] Row row(std::string_view name, Service& service,
                       detail::UnaryFunction<Service, Request, Response> function) {
@@ -106,7 +107,8 @@ template <class Service, class Request, class Response>
       })};
 }
 
-// For a service that needs no coroutine for most calls.
+// Returns the dispatch table entry for a unary method whose service creates the PendingCall itself, so that most calls
+// need no coroutine.
 template <class Service>
 [[nodiscard]] Row row(std::string_view name, Service& service,
                       std::unique_ptr<PendingCall> (Service::*function)(api::Request&, CallContext&)) {

@@ -27,7 +27,7 @@ std::string_view first_key(const Request& request) {
   }
 }
 
-// The last stage is always the one in which the call has ended.
+// Returns the duration of each stage of a call. The last element is always the stage in which the call ended.
 StageTimes stage_times(const StageClock& clock, base::Instant ended) {
   StageTimes times;
   if (clock.logged) {

@@ -1,5 +1,5 @@
-// SlowLog: notices the unary calls that take too long, writes a line for each, and keeps the latest ones. Owned by
-// Services; the replica's thread.
+// SlowLog detects unary calls that take too long, logs a line for each, and keeps the most recent ones in memory.
+// Services owns this object, and it runs on the replica's thread.
 #pragma once
 
 #include <boost/static_string/static_string.hpp>
@@ -13,7 +13,7 @@ namespace whitewater::service {
 
 class SlowLog {
  public:
-  // It has a fixed size, so that a call that is not slow allocates nothing for it.
+  // Holds the beginning of a request's key. The size is fixed, so that calls that are not slow pay for no allocation.
   using Key = boost::static_string<160>;
 
   struct Call {
@@ -24,20 +24,21 @@ class SlowLog {
     std::uint64_t answer_bytes = 0;
   };
 
-  // Both outlive it.
+  // `clients` and `sink` must outlive this object.
   SlowLog(const ClientMeter& clients, base::LogSink& sink) : clients_(clients), sink_(sink) {}
 
-  // Zero turns it off.
+  // Sets the duration from which a call counts as slow. Zero disables the slow-request log.
   void set_threshold(base::Duration threshold) { threshold_ = threshold; }
-  // The beginning of the request's key; of a transaction, the first key that it names.
+  // Returns the request's key, truncated to fit into Key. For a transaction, it returns the first key in the
+  // transaction.
   [[nodiscard]] static Key key_of(const api::Request& request);
 
   [[nodiscard]] bool is_slow(const api::Method& method, base::Duration time) const {
     return threshold_ > base::Duration(0) && time >= threshold_ && !method.may_wait_long;
   }
   void report(const Call& call, base::Instant ended);
-  // For an answer that is read while it is sent. The result gives the same chunks, and reports the call after the last one
-  // if it was slow. The time in which the member waits for the client does not count.
+  // Wraps a chunked response in order to time it. The returned object yields the same chunks, and reports the call
+  // after the last chunk if it was slow. Time spent waiting for the client does not count.
   [[nodiscard]] std::unique_ptr<Chunks> time_chunks(const Call& call, base::Instant begun,
                                                     std::unique_ptr<Chunks> chunks);
 

@@ -1,5 +1,5 @@
-// The time that a call has spent in each stage. The metrics, the header Server-Timing that `latency_profile` reads, and the
-// line for a slow request all take it from here. Pure.
+// Computes the time that a call has spent in each stage. The metrics, the Server-Timing header that `latency_profile`
+// reads, and the slow-request log all use this computation. It does no I/O.
 #pragma once
 
 #include <array>
@@ -10,10 +10,11 @@
 
 namespace whitewater::service {
 
-// Indexed by status::Stage. A stage that this member has not seen is empty.
+// The duration of each stage of a call, indexed by status::Stage. An element is empty if this member did not observe
+// that stage.
 using StageDurations = std::array<std::optional<base::Duration>, status::stage_count>;
 
-// Of a call that went through the log, and is answered at `answered`.
+// Returns the stage durations of a call that went through the Raft log and was answered at the time `answered`.
 [[nodiscard]] inline StageDurations stages_of_write(const StageClock& clock, const StageClock::Logged& logged,
                                                     base::Instant answered) {
   const auto between = [](std::optional<base::Instant> from, std::optional<base::Instant> to) {

@@ -1,5 +1,6 @@
-// UnaryCall: the metrics of one call with one answer, around the call that serves it. It is counted however it ends, and
-// reported if it was slow. Owned by whoever waits for its outcome; the replica's thread.
+// UnaryCall wraps the PendingCall that serves a unary request, and records its metrics. The call is counted however it
+// ends, and is logged if it was slow. The code that waits for the outcome owns this object. It is used on the replica's
+// thread.
 #pragma once
 
 #include <memory>
@@ -13,7 +14,8 @@ namespace whitewater::service {
 
 class UnaryCall final : public PendingCall {
  public:
-  // The references outlive it. `slow_log` is null for a call that does not reach its method, which is not timed.
+  // All reference arguments must outlive this object. `slow_log` is null for a call that is refused before it reaches
+  // its handler, and such a call is not timed.
   UnaryCall(status::ServerMetrics& metrics, const api::Method& method, const CallContext& context, SlowLog* slow_log,
             const SlowLog::Key& key, std::unique_ptr<PendingCall> served)
       : counted_(metrics, method, context.caller),
@@ -22,7 +24,7 @@ class UnaryCall final : public PendingCall {
         slow_log_(slow_log),
         key_(key),
         served_(std::move(served)) {}
-  // A call whose client has given up ends here.
+  // If the client has cancelled the call, take_outcome() never runs, so the destructor reports the call if it was slow.
   ~UnaryCall() override {
     if (slow_log_ == nullptr) return;
     const base::Instant now = net::now();
@@ -56,7 +58,7 @@ class UnaryCall final : public PendingCall {
   CountedCall counted_;
   const api::Method& method_;
   const CallContext& context_;
-  SlowLog* slow_log_;  // null once the call has been timed
+  SlowLog* slow_log_;  // The log for slow calls. It is set to null once the call has been timed.
   SlowLog::Key key_;
   std::unique_ptr<PendingCall> served_;
 };

@@ -1,5 +1,6 @@
-// What WriteFsm and ReadFsm look at, and the actions that they return. A KvCall carries an action out, and asks for the
-// next one unless the call has ended. The pointers in an action live as long as its state machine. The replica's thread.
+// Defines the state that WriteFsm and ReadFsm inspect, and the actions that they return. A KvCall executes each action,
+// and then requests the next one unless the call has ended. The pointers in an action stay valid as long as its state
+// machine exists. All of this is used on the replica's thread.
 #pragma once
 
 #include <cstddef>
@@ -18,28 +19,29 @@
 namespace whitewater::service {
 
 struct KvOptions {
-  std::size_t max_request_bytes = 1'572'864;  // etcd's default, measured as protobuf
+  // The maximum size of a request in its protobuf encoding. The default is etcd's.
+  std::size_t max_request_bytes = 1'572'864;
   std::size_t max_txn_ops = 128;
   PairLimits pairs = {};
 };
 
-// What all calls of KV share. Owned by the KvService.
+// The state that all calls of the KV service share. The KvService owns it.
 struct KvState {
   KvOptions options;
   Host& host;
-  net::MemoryShare& answers;  // counts what answers hold while they are made
+  net::MemoryShare& answers;  // The memory budget for responses that are being built.
   TxnReader txns{answers};
   DiskReader key_reader{"key-read"};
   DiskReader list_reader{"list-read"};
-  std::uint64_t calls = 0;  // that reached the replica
+  std::uint64_t calls = 0;  // The number of KV calls that have reached the replica.
   status::CallSamples samples{};
 };
 
-// How the pairs of a range are given out.
+// The form in which the key-value pairs of a range are returned.
 enum class RangeForm : std::uint8_t {
-  whole,    // in a kv::RangeResponse: for callers in this process, which ask for a few keys
-  message,  // as the answer to Range: in chunks if it is long, and the header first
-  stream,   // as the answer to RangeStream: in chunks if it is long, and the header last
+  whole,    // As one kv::RangeResponse. This is for callers inside this process, which read only a few keys.
+  message,  // As the response to Range. A long response is sent in chunks, and the header comes first.
+  stream,   // As the response to RangeStream. A long response is sent in chunks, and the header comes last.
 };
 
 namespace action {
@@ -48,12 +50,13 @@ struct Refuse {
   api::Status status;
 };
 
-// These wait, and most of them may refuse the call.
+// The next six actions suspend the call while they wait for something. Most of them can also fail the call with an
+// error.
 struct AskGuard {
   Need need;
 };
 struct AwaitBarrier {};
-struct AwaitSource {};  // of a standby
+struct AwaitSource {};  // Waits until this standby cluster has caught up with its source cluster.
 struct AwaitSlice {};
 struct MeasureAnswer {
   const kv::Command* write;
@@ -62,12 +65,13 @@ struct AllowLargeRequest {
   std::size_t request_bytes;
 };
 
-// Ends the call, unless the standby has been promoted meanwhile.
+// Forwards the write from this standby cluster to its source cluster. That completes the call, unless the standby has
+// been promoted in the meantime.
 struct Forward {
   const kv::Command* write;
 };
 
-// These end the call.
+// The next four actions produce the call's outcome, so the state machine is not asked for another action after them.
 struct Propose {
   std::string command;
 };
@@ -78,13 +82,14 @@ struct ReadRange {
 struct ReadTxn {
   kv::TxnRequest* request;
 };
-// Reads the pairs that answer a write.
+// Reads the key-value pairs for the response to a write that has already been applied.
 struct ReadAnswer {
   std::shared_ptr<kv::Txn> unread;
   kv::Revision revision;
 };
 
-// Ends the call if one key can be answered without a wait. Otherwise nothing happens.
+// The fast path for reading a single key. It completes the call if the key can be read without waiting, and does
+// nothing otherwise.
 struct TryKey {
   const kv::RangeRequest* request;
 };

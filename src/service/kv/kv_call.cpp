@@ -8,7 +8,8 @@
 namespace whitewater::service {
 namespace {
 
-// The request is gone by now, so a range counts for what its first and its last key have in common.
+// Records the size of each range in a transaction's response in the read statistics. The request no longer exists at
+// this point, so each range is attributed to the common prefix of its first and last key.
 void sample_ranges(status::CallSamples& samples, const kv::TxnResponse& txn) {
   for (const kv::ResponseOp& response : txn.responses) {
     const auto* range = std::get_if<kv::RangeResponse>(&response.op);
@@ -68,7 +69,7 @@ net::Awaitable<void> KvCall::finish() {
       auto forwarded = co_await forward_to_source(&kv_.host, forward->write, flow());
       forwarded ? answer(std::move(*forwarded)) : advance();
     } else {
-      // A read asks for its barrier first, and begin() has waited for that.
+      // AwaitBarrier cannot occur here, because it is always a read's first action and begin() has handled it.
       WW_ASSERT(std::holds_alternative<action::AwaitSlice>(action_));
       co_await wait_for_read_slice(flow());
       advance();
@@ -123,8 +124,9 @@ void KvCall::answer(kv::CommandResponse& response) {
   answer_with(std::get<kv::CompactionResponse>(response));
 }
 
-// Whatever is in the way, a PairReader meets it again. It waits, or refuses, or after a failure of the system ends the
-// member in order and with its exit code.
+// Tries to answer a single-key read at once. If anything prevents that, it returns without an outcome, and the general
+// path (PairReader) runs into the same condition. That path then waits, returns an error, or, after a system failure,
+// shuts the member down cleanly with the proper exit code.
 void KvCall::try_key(const kv::RangeRequest& request) {
   if (kv_.answers.is_exhausted()) return;
   const kv::Store& store = kv_.host.replica()->store();
@@ -150,8 +152,9 @@ void KvCall::try_key(const kv::RangeRequest& request) {
   outcome_.emplace(Outcome{{make_header(kv_.host, summary.header_revision), std::move(pairs)}});
 }
 
-// A read that requires a leader would be refused again, and fail before its time. A stream is not repeated, and neither is a read
-// that is a step of another method.
+// Returns true only for a unary read whose client retries it at another member. A read that requires a leader is
+// excluded, because its retry would be refused too, and it would fail earlier than necessary. Clients do not retry a
+// stream, or a read that is only one step of another method.
 bool KvCall::is_repeated() const {
   const auto* read = std::get_if<ReadFsm>(&fsm_);
   return read != nullptr && read->is_unary_call() && context_.caller.repeats_calls && !context_.requires_leader;

@@ -1,6 +1,7 @@
-// KvCall: the loop that carries out the actions of a WriteFsm or a ReadFsm. Every write and read of KV takes this way,
-// also those of locks and elections. Most wait for the replica once and for nothing else, so the replica calls them back.
-// Only a further wait needs a coroutine. Owned by whoever waits for its outcome; the replica's thread.
+// KvCall is the loop that executes the actions of a WriteFsm or a ReadFsm. Every KV read and write goes through it,
+// including those for locks and elections. Most calls wait only once, for the replica, which resumes them through a
+// callback. A coroutine is needed only if a call has to wait for anything else. The code that waits for the outcome
+// owns this object. It is used on the replica's thread.
 #pragma once
 
 #include <optional>
@@ -15,7 +16,8 @@ namespace whitewater::service {
 
 class KvCall final : public PendingCall, private Waiter<WriteOutcome>, private Waiter<base::Result<void>> {
  public:
-  // `kv` and `context` outlive it. The last arguments are those of the state machine.
+  // `kv` and `context` must outlive the call. The `request` arguments are passed on to the constructor of the state
+  // machine.
   template <class Fsm, class... Request>
   KvCall(KvState& kv, CallContext& context, std::in_place_type_t<Fsm> fsm, Request&&... request)
       : kv_(kv),
@@ -29,13 +31,14 @@ class KvCall final : public PendingCall, private Waiter<WriteOutcome>, private W
   [[nodiscard]] OutcomeOrRefusal&& take_outcome() override { return std::move(*outcome_); }
 
  private:
-  // A record that try_key() would have had to wait for. It is loaded before the key is read in the general way.
+  // An uncached record that try_key() could not read without waiting for the disk. It is loaded on a worker thread, and
+  // the key is then read through the general path.
   struct ColdRecord {
     kv::RecordId id;
     std::shared_ptr<const kv::RecordSource> pin;
   };
 
-  // Goes on to the next action that waits, or to the outcome.
+  // Runs the state machine until it returns an action that has to wait, or until the call has an outcome.
   void advance();
   void go_on_unless(std::optional<api::Status> refusal);
   void on_written(WriteOutcome&& written);
@@ -54,7 +57,7 @@ class KvCall final : public PendingCall, private Waiter<WriteOutcome>, private W
   std::variant<WriteFsm, ReadFsm> fsm_;
   Action action_;
   Listener* listener_ = nullptr;
-  net::MemoryShare::Part memory_;  // of the answer for one key
+  net::MemoryShare::Part memory_;  // The memory that is reserved for the response to a single-key read.
   std::optional<ColdRecord> cold_record_;
   std::optional<OutcomeOrRefusal> outcome_;
 };

@@ -11,9 +11,11 @@
 namespace whitewater::service {
 namespace {
 
-// A piece that is only measured takes microseconds, unless many of its keys have changed since.
+// The time for which measure() may run before it yields to the reactor. Measuring one batch of keys takes only
+// microseconds, unless many of them have changed since the read's revision.
 constexpr base::Duration measuring_time_per_turn = base::microseconds(500);
-// While memory is plentiful, several steps leave together: each write to a socket wakes its client.
+// While memory is plentiful, this many batches of keys are combined into one chunk. That saves socket writes, each of
+// which wakes up the client.
 constexpr int roomy_steps = 4;
 
 kv::PieceLimits piece_limits_of(const kv::RangeRequest& request, const PairLimits& limits) {
@@ -69,13 +71,14 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
       co_await net::sleep_for(memory_pause);
     }
     if (has_begun) co_return std::nullopt;
-    // A leader that reads for a second without a break loses its leadership.
+    // Yield to the reactor between batches. A leader that read for a second without yielding would lose its leadership.
     co_await wait_for_read_slice(flow_);
   }
 }
 
-// What the first piece has located points into the index, so it is read now or located again later. Returns the room
-// that it will need then: an answer that has none is refused before it begins.
+// Finishes begin(). The pairs that the first batch has located point into the index, so they are either read now or
+// dropped and located again later. Returns the memory that they will need in the second case, so that a response that
+// does not fit is refused before it starts.
 boost::system::result<std::size_t, api::Status> PairReader::end_begin() {
   const std::size_t located_bytes = encoded_bytes(read_.located(), &kv::LocatedPair::head);
   is_in_memory_ = read_.is_done() && located_bytes <= bytes_per_turn;
@@ -111,11 +114,12 @@ net::Awaitable<boost::system::result<std::uint64_t, api::Status>> PairReader::me
 
 net::Awaitable<boost::system::result<api::EncodedPairs, api::Status>> PairReader::take() {
   if (is_in_memory_) co_return take_from_memory();
-  const bool has_room = taken_bytes_ == 0;  // begin() has taken it
+  const bool has_room = taken_bytes_ == 0;  // begin() has already reserved the memory for the first chunk.
   if (!has_room) memory_.hold(0);
   while (!read_.is_done()) {
     co_await wait_for_read_slice(flow_);
-    // Clients that do not take what is on its way to them fill the memory.
+    // Wait while the memory budget for responses is full. That happens when clients do not receive the data that was
+    // sent to them.
     while (!has_room && answers_.is_full()) co_await net::sleep_for(memory_pause);
     const bool fits_cache = taken_bytes_ < store_->persisted_records()->cache_bytes_max() / 4 * 3;
     const int steps = answers_.held_bytes() < answers_.bytes_max() / 8 ? roomy_steps : 1;

@@ -6,7 +6,8 @@
 namespace whitewater::service {
 namespace {
 
-// gRPC's size has 32 bits, and the fields around the pairs take some bytes.
+// The maximum encoded size of the pairs in one response. gRPC's length prefix has 32 bits, and some bytes are reserved
+// for the response's other fields.
 constexpr std::uint64_t pairs_bytes_max = std::numeric_limits<std::uint32_t>::max() - 1024;
 
 class RangeChunks final : public Chunks {
@@ -45,7 +46,7 @@ class RangeChunks final : public Chunks {
  private:
   KvState& kv_;
   std::string key_;
-  std::string header_;  // until a chunk has taken it
+  std::string header_;  // The encoded response header. It is empty once it has been added to a chunk.
   RangeForm form_;
   std::unique_ptr<PairReader> pairs_;
   bool has_ended_ = false;

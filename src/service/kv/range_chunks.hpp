@@ -1,4 +1,5 @@
-// The answer to a range request as it crosses to a gateway: whole if it is short, and else in chunks. The replica's thread.
+// Builds the response to a range request in the form in which it is passed to a gateway: in one piece if it is short,
+// and otherwise in chunks. This runs on the replica's thread.
 #pragma once
 
 #include "service/call/boundary.hpp"
@@ -6,11 +7,12 @@
 
 namespace whitewater::service {
 
-// gRPC `needs_size` before a message's first byte, which takes one more walk over the index.
+// Reads a range and returns its response. gRPC must know a message's size before it sends the first byte, so if
+// `context->needs_size` is set, a chunked response costs one extra pass over the index.
 net::Awaitable<OutcomeOrRefusal> read_range(KvState* kv, kv::RangeRequest request, RangeForm form,
                                             const CallContext* context);
 
-// Of its keys and values.
+// Returns the total size of the keys and values in `range`.
 [[nodiscard]] std::size_t pairs_bytes(const kv::RangeResponse& range);
 
 }  // namespace whitewater::service

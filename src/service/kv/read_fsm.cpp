@@ -46,7 +46,8 @@ Action ReadFsm::pace() {
 Action ReadFsm::admit() {
   stage_ = Stage::admitted;
   Need need = may_read();
-  // Any other read needs a coroutine, which may begin in a later turn. So that coroutine asks the guard.
+  // Only a single-key read may be authorized right here. Any other read needs a coroutine, which may start in a later
+  // reactor turn, so that coroutine has to check the permissions itself.
   if (may_try_key() && kv_.host.guard().admits_at_once(caller_, need)) return read();
   return action::AskGuard{std::move(need)};
 }

@@ -1,8 +1,9 @@
-// ReadFsm: every check of a range, or of a transaction that only reads. They stand in etcd's order, so that the first
-// refusal is the same. It never waits. Owned by a KvCall; the replica's thread.
+// ReadFsm performs all checks of a range request or a read-only transaction. The checks run in the same order as in
+// etcd, so that a request with several faults gets the same error. The state machine itself never waits. A KvCall owns
+// it, and it runs on the replica's thread.
 //
-// The guard judges after all waits, and no turn of the reactor lies between its verdict and the read. Otherwise a caller
-// could see what was written after it had lost its permission.
+// The Guard checks permissions after all waits, and the read follows in the same reactor turn. Otherwise a caller could
+// see data that was written after it had lost its permission.
 #pragma once
 
 #include <cstdint>
@@ -14,17 +15,18 @@ namespace whitewater::service {
 
 class ReadFsm {
  public:
-  // All outlive it. The read takes the content of `request`.
+  // All reference arguments must outlive the state machine. The read moves the content out of `request`.
   ReadFsm(KvState& kv, Caller& caller, kv::RangeRequest& request, RangeForm form)
       : kv_(kv), caller_(caller), range_(&request), form_(form) {}
   ReadFsm(KvState& kv, Caller& caller, kv::TxnRequest& request, RangeForm form)
       : kv_(kv), caller_(caller), txn_(&request), form_(form) {}
 
-  // The action before has passed.
+  // Returns the next action. Call this only after the previous action has completed without an error.
   [[nodiscard]] Action next();
-  // Empty unless it reads one key.
+  // Returns the key if the request reads exactly one key, and otherwise an empty string.
   [[nodiscard]] std::string_view single_key() const;
-  // A client has called Range or Txn.
+  // Returns true if a client has called Range or Txn directly, rather than RangeStream or a method that reads
+  // internally.
   [[nodiscard]] bool is_unary_call() const { return form_ == RangeForm::message; }
 
  private:
@@ -40,7 +42,7 @@ class ReadFsm {
 
   KvState& kv_;
   Caller& caller_;
-  kv::RangeRequest* range_ = nullptr;  // one of these two
+  kv::RangeRequest* range_ = nullptr;  // The request. Exactly one of `range_` and `txn_` is non-null.
   kv::TxnRequest* txn_ = nullptr;
   RangeForm form_;
   Stage stage_ = Stage::arrived;

@@ -5,7 +5,7 @@
 namespace whitewater::service {
 namespace {
 
-// As a service of Asio it lives as long as its reactor.
+// Holds a reactor's read pacer. It is an Asio service, so that it lives exactly as long as its reactor.
 struct ReadPacer final : boost::asio::io_context::service {
   static inline boost::asio::io_context::id id;
 

@@ -1,5 +1,5 @@
-// The pacer that all long reads of a reactor share. A slice of a read is short, but a thousand clients' slices in one
-// turn would hold up heartbeats. The replica's thread.
+// Paces all long reads of a reactor, which are split into short slices. One slice is harmless, but the slices of a
+// thousand clients in a single reactor turn would delay Raft heartbeats. This is used on the replica's thread.
 #pragma once
 
 #include "base/flow.hpp"
@@ -7,7 +7,7 @@
 
 namespace whitewater::service {
 
-// Returns in a later turn of the reactor, when it is this flow's turn.
+// Suspends the caller until a later reactor turn in which fair queueing lets `flow` read its next slice.
 net::Awaitable<void> wait_for_read_slice(base::Flow flow = {});
 
 }  // namespace whitewater::service

@@ -15,7 +15,8 @@ namespace whitewater::service {
 namespace {
 
 constexpr std::size_t waiting_answers_max = 1024;
-// An empty pair takes less than three times as much in memory as its record.
+// An upper bound for the ratio of a pair's size in memory to the size of its stored record. Even an empty pair stays
+// below it.
 constexpr std::uint64_t pair_bytes_per_record_byte = 3;
 
 bool is_too_large(const kv::CommandResponse& response) {
@@ -23,7 +24,7 @@ bool is_too_large(const kv::CommandResponse& response) {
   return refusal != nullptr && *refusal == kv::ErrorCode::response_too_large;
 }
 
-// False: damage is in the way.
+// Reads the next slice of `txn`. Returns false if the store is damaged.
 bool try_to_read(const ReplicaAccess& replica, kv::Txn& txn, std::size_t bytes_max) {
   if (replica.is_store_damaged()) return false;
   try {
@@ -36,7 +37,8 @@ bool try_to_read(const ReplicaAccess& replica, kv::Txn& txn, std::size_t bytes_m
 
 }  // namespace
 
-// In the queue of the large answers.
+// Holds a position in the queue of large responses. The destructor gives up the position and wakes the response at the
+// front.
 class TxnReader::Place {
  public:
   Place(std::list<net::Event>& queue, const net::Executor& executor)
@@ -75,7 +77,8 @@ net::Awaitable<TxnReader::Outcome> TxnReader::run(const ReplicaAccess* replica, 
       co_await wait_for_read_slice(flow);
       continue;
     }
-    // Asking for twice as much bounds the work that is done again.
+    // Release the memory and start over later with a reservation of twice the current size. Doubling bounds the amount
+    // of work that is repeated.
     reserved_bytes = std::max(txn->held_bytes(), std::min(2 * txn->held_bytes(), write_bytes_max()));
     txn->rewind();
     memory.reset();
@@ -98,7 +101,8 @@ net::Awaitable<TxnReader::Outcome> TxnReader::read(const ReplicaAccess* replica,
 
 std::size_t TxnReader::bytes_max(Purpose purpose) const {
   if (purpose == Purpose::read) return read_answer_bytes_max(answers_);
-  // The last quarter of the share is for what other clients write between the check and the apply.
+  // The check before a write allows only three quarters of the memory budget. The rest is headroom for data that other
+  // clients write between the check and the apply.
   const std::size_t checked_bytes = std::min(answers_.bytes_max() / 4 * 3, whole_answer_bytes_max);
   return purpose == Purpose::trial_of_write ? checked_bytes : checked_bytes / 3 * 4;
 }
@@ -110,7 +114,7 @@ bool TxnReader::may_be_too_large(const kv::ReadExtent& extent, kv::Level level) 
 
 net::Awaitable<std::optional<api::Status>> TxnReader::check_write(ReplicaAccess* replica, const kv::Command* write,
                                                                   base::Flow flow) {
-  // A member that lags has not seen the keys that the write will meet.
+  // Wait for a read barrier first, because a lagging member has not yet seen all the keys that the write will read.
   if (const auto barrier = co_await replica->read_barrier(flow); !barrier) co_return api::to_status(barrier.error());
   const std::uint64_t all_pairs_bytes = replica->store().record_bytes() * pair_bytes_per_record_byte;
   if (kv::extent_of_reads(*write).reads * all_pairs_bytes <= write_bytes_max()) co_return std::nullopt;
@@ -132,7 +136,7 @@ net::Awaitable<TxnReader::Outcome> TxnReader::finish_write(const ReplicaAccess* 
   co_await wait_for_read_slice(flow);
   auto response = co_await run(replica, std::move(unread), Purpose::answer_to_write, flow);
   if (response && !is_too_large(*response)) co_return response;
-  // No client library sends a write again after this code.
+  // The write has taken effect, so use the code `unknown`, after which no client library retries a write.
   co_return api::Status{
       api::GrpcCode::unknown,
       fmt::format("etcdserver: the write was applied at revision {}, but {}; read the pairs with a range request",

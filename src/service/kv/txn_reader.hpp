@@ -1,6 +1,7 @@
-// TxnReader: reads the pairs that answer transactions and writes with `prev_kv`, in slices and within the share of the
-// answers. Such an answer is in memory as a whole. Large ones are made one after the other, and hold nothing while they
-// wait. Small ones never wait for memory. Owned by the KvService; the replica's thread.
+// TxnReader reads the key-value pairs for the responses to transactions and to writes with `prev_kv`. It reads in short
+// slices, and stays within the memory budget for responses. Each such response is held in memory in full. Large
+// responses are built one at a time, and hold no memory while they are queued. Small responses never wait for memory.
+// The KvService owns this object, and it runs on the replica's thread.
 #pragma once
 
 #include <list>
@@ -21,15 +22,17 @@ class TxnReader {
 
   explicit TxnReader(net::MemoryShare& answers) : answers_(answers) {}
 
-  // A transaction that only reads, on the store as it is now.
+  // Executes a read-only transaction against the current state of the store.
   net::Awaitable<Outcome> read(const ReplicaAccess* replica, kv::TxnRequest request, base::Flow flow = {});
 
-  // False for most writes: they cannot read too much, whatever the store holds.
+  // Returns true if the response to a write could exceed the size limit, so that check_write() is needed. It returns
+  // false for most writes, which cannot read that much whatever the store contains.
   [[nodiscard]] bool may_be_too_large(const kv::ReadExtent& extent, kv::Level level) const;
-  // Before it is proposed: why a write that would read too much is refused.
+  // Runs the reads of `write` as a trial before the write is proposed. Returns an error if the response would be too
+  // large or the trial fails.
   net::Awaitable<std::optional<api::Status>> check_write(ReplicaAccess* replica, const kv::Command* write,
                                                          base::Flow flow = {});
-  // The answer to a write that was applied at `revision`.
+  // Reads and returns the response to a write that was applied at `revision`.
   net::Awaitable<Outcome> finish_write(const ReplicaAccess* replica, std::shared_ptr<kv::Txn> unread,
                                        kv::Revision revision, base::Flow flow = {});
 
@@ -38,15 +41,18 @@ class TxnReader {
 
   enum class Purpose : std::uint8_t { read, trial_of_write, answer_to_write };
 
-  // Refused at damage, and when too many wait already unless a write has taken effect. The store's own refusals are responses.
+  // Reads `txn` to its end. Returns an error if the store is damaged. Also returns an error if too many large responses
+  // are queued, unless `txn` belongs to a write that has already been applied. The store's own errors are returned
+  // inside the kv::CommandResponse.
   net::Awaitable<Outcome> run(const ReplicaAccess* replica, std::shared_ptr<kv::Txn> txn, Purpose purpose,
                               base::Flow flow);
-  // As of now: the share of the answers grows and shrinks.
+  // Returns the current size limit of a response. The limit varies, because the memory budget for responses grows and
+  // shrinks.
   [[nodiscard]] std::size_t bytes_max(Purpose purpose) const;
   [[nodiscard]] std::size_t write_bytes_max() const { return bytes_max(Purpose::trial_of_write); }
 
   net::MemoryShare& answers_;
-  std::list<net::Event> queue_;  // of the large answers; the first is being made
+  std::list<net::Event> queue_;  // The queue of large responses. The one at the front is being built.
 };
 
 }  // namespace whitewater::service

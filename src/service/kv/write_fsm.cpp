@@ -61,7 +61,7 @@ Action WriteFsm::check_room() {
 
 Action WriteFsm::encode() {
   if (kv_.host.standby() != nullptr) return action::Forward{&command_};
-  // The request is freed, because a write may wait for long.
+  // Free the decoded request as soon as it is encoded, because the write may wait a long time for its commit.
   encoded_ = kv::encode_command(std::exchange(command_, {}), caller_.actor);
   stage_ = Stage::encoded;
   if (encoded_.size() > kv::ordinary_command_bytes_max) return action::AllowLargeRequest{request_bytes_};

@@ -1,5 +1,6 @@
-// WriteFsm: every check of a put, a deletion, a transaction that writes, or a compaction, before it is proposed. They
-// stand in etcd's order, so that the first refusal is the same. It never waits. Owned by a KvCall; the replica's thread.
+// WriteFsm performs all checks of a put, a delete, a writing transaction or a compaction before it is proposed. The
+// checks run in the same order as in etcd, so that a request with several faults gets the same error. The state machine
+// itself never waits. A KvCall owns it, and it runs on the replica's thread.
 #pragma once
 
 #include <cstddef>
@@ -13,11 +14,11 @@ namespace whitewater::service {
 
 class WriteFsm {
  public:
-  // `kv` and `caller` outlive it.
+  // `kv` and `caller` must outlive the state machine.
   template <class Request>
   WriteFsm(KvState& kv, Caller& caller, Request request) : kv_(kv), caller_(caller), command_(std::move(request)) {}
 
-  // The action before has passed.
+  // Returns the next action. Call this only after the previous action has completed without an error.
   [[nodiscard]] Action next();
 
  private:

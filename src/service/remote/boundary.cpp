@@ -9,7 +9,9 @@
 namespace whitewater::service {
 namespace {
 
-// So many gather only while the replica's thread stands still. Requests without a body would pile up in no share.
+// New calls are refused once this many messages that no caller waits for are queued for the replica's thread. That
+// happens only while this thread is stalled. The limit is a count, because no memory budget would bound requests that
+// have no body.
 constexpr std::uint64_t unattended_max = 8192;
 
 api::Status refuse_crossing() { return api::to_status(api::Error::too_many_requests); }

@@ -1,5 +1,6 @@
-// RemoteBoundary: the services as the gateways of one network thread see them. Calls cross in the batches of two
-// mailboxes. Made and destroyed on the replica's thread, and called on the network thread.
+// RemoteBoundary gives the gateways of one network thread access to the services on the replica's thread. Requests and
+// responses pass between the threads in batches, through one mailbox for each direction. The object is created and
+// destroyed on the replica's thread, but called on the network thread.
 #pragma once
 
 #include <memory>
@@ -16,21 +17,24 @@ struct Sides;
 
 class RemoteBoundary final : public Boundary {
  public:
-  // All outlive it.
+  // The objects that belong to the network thread. They, and those in Replica, must outlive the RemoteBoundary.
   struct Network {
     net::Executor executor;
     net::Watchdog& watchdog;
     net::Mailbox& to_replica;
-    net::MemoryShare& bodies;  // counts the requests that their callers have given up
+    // The memory budget for request bodies. Cancelled requests are charged to it until the replica's thread releases
+    // them.
+    net::MemoryShare& bodies;
   };
   struct Replica {
     Boundary& services;
-    net::TaskGroup& tasks;  // runs the methods
+    net::TaskGroup& tasks;  // The task group that runs the method handlers.
     net::Mailbox& to_network;
   };
 
   RemoteBoundary(const Network& network, const Replica& replica, net::MemoryShare& answers);
-  // The network thread and the replica's tasks have ended. Releases the calls whose last message has not arrived.
+  // Releases the calls whose final mailbox message was never delivered. The network thread and the replica's tasks must
+  // have ended before.
   ~RemoteBoundary() override;
   RemoteBoundary(const RemoteBoundary&) = delete;
   RemoteBoundary& operator=(const RemoteBoundary&) = delete;

@@ -7,18 +7,21 @@
 namespace whitewater::service {
 namespace {
 
-// A crossing whose caller waits for one result at a time.
+// The base class of cross-thread calls in which the network thread waits for one result at a time from the replica's
+// thread.
 class Question : public Crossing {
  public:
   explicit Question(Sides& sides) : Crossing(sides), answered(sides.network) {}
 
-  // Of the network thread.
+  // The next three fields belong to the network thread.
   net::Event answered;
   bool is_answered = false;
-  PendingCall::Listener* listener = nullptr;  // is told the next answer instead of `answered`
+  // If this is set, the next result notifies the listener instead of the event `answered`.
+  PendingCall::Listener* listener = nullptr;
 
  protected:
-  // The members that hold the result belong to the network thread from here on.
+  // Notifies the network thread that a result is ready. From then on, the fields that hold the result belong to the
+  // network thread.
   void answer() { tell<&Question::on_answer>(sides_.to_network, this); }
 
  private:
@@ -44,10 +47,13 @@ class RemoteCall final : public Question, private PendingCall::Listener {
   }
 
   CallContext context;
-  // Nothing in these: the replica's thread has cancelled the call.
+  // The results from the replica's thread. If the expected one is still empty after the notification, the replica's
+  // thread has cancelled the call.
   std::optional<OutcomeOrRefusal> outcome;
   std::optional<Chunks::Next> chunk;
-  std::optional<std::uint64_t> chunks_bytes;  // the outcome has chunks, which stay on the replica's thread
+  // The total size of the response's chunks. It is set only for a chunked response, whose Chunks object stays on the
+  // replica's thread.
+  std::optional<std::uint64_t> chunks_bytes;
   net::MemoryShare::Part memory;
 
  private:
@@ -62,7 +68,7 @@ class RemoteCall final : public Question, private PendingCall::Listener {
     is_ready_ = is_beginning_;
     if (is_ready_) return;
     if (served_->is_done()) return go_on();
-    // The replica is in the middle of its work.
+    // This callback may run inside the replica, which is not reentrant, so continue the call in a later reactor turn.
     boost::asio::post(sides_.tasks.executor(), [this, self = shared_from_this()] {
       if (served_) go_on();
     });
@@ -99,7 +105,8 @@ class RemoteCall final : public Question, private PendingCall::Listener {
   std::unique_ptr<Chunks> chunks_;
 };
 
-// The next chunk is located while this thread reads and sends the last one.
+// The network thread's proxy for a chunked response. It requests one chunk ahead, so that the replica's thread locates
+// the next chunk while the network thread loads and sends the current one.
 class RemoteChunks final : public Chunks {
  public:
   RemoteChunks(std::shared_ptr<RemoteCall> call, Crossing::Attendance attendance, std::uint64_t size_bytes)
@@ -135,7 +142,7 @@ class CrossingCall final : public PendingCall {
     attendance_.emplace(call_);
   }
   [[nodiscard]] bool is_done() const override { return call_->outcome.has_value(); }
-  // Without an outcome, the replica's thread has cancelled the call.
+  // This is reached only if there is no outcome, which means that the replica's thread has cancelled the call.
   net::Awaitable<void> finish() override {
     net::throw_cancelled();
     co_return;

@@ -1,5 +1,6 @@
-// Calls with one answer that cross from a network thread to the replica's thread: unary methods and the operator's pages.
-// Each is made on the network thread; cancelling it there cancels it on the other side.
+// These functions pass a call with a single response (a unary method or an operator's HTTP request) from a network
+// thread to the replica's thread. Call them on the network thread. Cancelling the call there also cancels it on the
+// replica's thread.
 #pragma once
 
 #include "net/memory_share.hpp"
@@ -7,7 +8,8 @@
 
 namespace whitewater::service {
 
-// `answers` counts a long answer while it crosses.
+// Returns a unary call that is executed on the replica's thread. A large response is charged to the memory budget
+// `answers` while it travels back to the network thread.
 [[nodiscard]] std::unique_ptr<PendingCall> cross_call(Sides& sides, net::MemoryShare& answers,
                                                       const api::Method& method, api::Request& request,
                                                       CallContext& context);

@@ -46,7 +46,7 @@ void Crossing::run(net::Awaitable<void> task) {
   task_ = sides_.tasks.spawn(run_task(std::move(task), shared_from_this()));
 }
 
-// `self` keeps it alive.
+// The parameter `self` keeps this object alive until the task has ended.
 net::Awaitable<void> Crossing::run_task(net::Awaitable<void> task, [[maybe_unused]] std::shared_ptr<Crossing> self) {
   struct End {
     Crossing& crossing;

@@ -1,6 +1,6 @@
-// Crossing: one call that a network thread has passed to the replica's thread. Each member belongs to one of the two, and
-// a message in a mailbox is the only way to the other. Whoever lets go of it last destroys it, so what belongs to the replica's thread
-// is released there before.
+// A Crossing is one call that a network thread has passed to the replica's thread. Each of its fields belongs to one of
+// the two threads, which communicate only through mailbox messages. Either thread may drop the last reference and
+// destroy the object. Everything that belongs to the replica's thread is therefore released on that thread beforehand.
 #pragma once
 
 #include <boost/intrusive/list.hpp>
@@ -26,35 +26,40 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
   Crossing(const Crossing&) = delete;
   Crossing& operator=(const Crossing&) = delete;
 
-  // On the network thread. Begins the call, and tells the other side when its caller has ended.
+  // A scope guard that the caller holds on the network thread. The constructor starts the call on the replica's thread.
+  // The destructor notifies the replica's thread that the caller no longer waits.
   class Attendance {
    public:
     explicit Attendance(std::shared_ptr<Crossing> crossing);
     ~Attendance();
     Attendance(Attendance&&) = default;
     Attendance& operator=(Attendance&&) = delete;
-    // The other side has left already, which saves the message.
+    // Suppresses the destructor's notification. Use this to save a message when the replica's thread has already
+    // released the call.
     void end_quietly() { crossing_.reset(); }
 
    private:
     std::shared_ptr<Crossing> crossing_;
   };
 
-  // On the replica's thread: cancels what runs for it, and releases it when that has ended.
+  // Cancels the call's running task, if any, and releases the call once that task has ended. Call this on the replica's
+  // thread.
   void leave();
-  // On the network thread: requests of this size are on their way to the replica's thread.
+  // Records the size of the request data that is in flight to the replica's thread. Call this on the network thread.
   void set_request_bytes(std::size_t bytes) { request_bytes_ = bytes; }
 
  protected:
-  // On the replica's thread, as all that follows.
+  // Starts the call. This function and the next three run on the replica's thread.
   virtual void begin() = 0;
-  // Destroys what must not be destroyed on another thread.
+  // Destroys the fields that must not be destroyed on any thread but the replica's.
   virtual void release() {}
-  // Runs one task at a time, until it ends or leave() is called. Then on_task_end() follows.
+  // Runs `task`, and calls on_task_end() when it ends. If leave() is called first, the task is cancelled and the call
+  // is released instead. Only one task may run at a time.
   void run(net::Awaitable<void> task);
   virtual void on_task_end() = 0;
 
-  // On either thread.
+  // Sends a message through `mailbox` that makes the other thread call `Function` on `self`. Either thread may use
+  // this.
   template <auto Function, class Self>
   void tell(net::Mailbox& mailbox, Self* self) {
     mailbox.send<Function>(std::shared_ptr<Self>(shared_from_this(), self));
@@ -66,7 +71,8 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
   void arrive();
   net::Awaitable<void> run_task(net::Awaitable<void> task, std::shared_ptr<Crossing> self);
 
-  // While a caller attends, its connection counts the request. Afterwards this does, until the replica's thread has let go of it.
+  // Charges a cancelled request to the memory budget until the replica's thread has released it. As long as the caller
+  // still waits, its connection accounts for the request instead.
   struct Abandoned {
     Abandoned(Sides& sides, std::size_t bytes);
     base::Counted counted;
@@ -75,25 +81,26 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
 
   std::size_t request_bytes_ = 0;
   std::optional<Abandoned> abandoned_;
-  std::shared_ptr<Crossing> self_;  // from its arrival until it is released
+  // Keeps this object alive from its arrival on the replica's thread until it is released.
+  std::shared_ptr<Crossing> self_;
   bool is_running_ = false;
   bool is_leaving_ = false;
   boost::asio::cancellation_signal* task_ = nullptr;
 };
 
-// What the crossings of one network thread share. It outlives both threads' work.
+// The state that all cross-thread calls of one network thread share. It must outlive the work of both threads.
 struct Sides {
-  // Of the network thread.
+  // The next four fields belong to the network thread.
   net::Executor network;
   net::Watchdog& watchdog;
   net::Mailbox& to_replica;
   net::MemoryShare& bodies;
-  // Of the replica's thread.
+  // The next four fields belong to the replica's thread.
   Boundary& services;
   net::TaskGroup& tasks;
   net::Mailbox& to_network;
   boost::intrusive::list<Crossing, boost::intrusive::constant_time_size<false>> arrived{};
-  // Of both: messages to the replica's thread that no caller waits for.
+  // The number of messages to the replica's thread for which no caller waits. Both threads update it.
   base::SharedCount unattended{};
 };
 

@@ -10,14 +10,15 @@
 namespace whitewater::service {
 namespace {
 
-// What is under way in either direction without a wait. No share of the memory counts it.
+// The number of bytes that may be in flight between the two threads, in each direction, before the sender waits. These
+// bytes are not charged to any memory budget.
 constexpr std::size_t read_ahead_bytes = 16UL << 10;
 constexpr std::size_t written_ahead_bytes = 64UL << 10;
-// A message beside its keys and values.
+// The estimated size of a request and of a response, not counting their keys and values.
 constexpr std::size_t request_overhead_bytes = 64;
 constexpr std::size_t response_overhead_bytes = 256;
 
-// A list takes no memory while it is empty, as these are in most streams.
+// The queues use std::list, because it allocates nothing while it is empty, and the queues of most streams are empty.
 template <class T>
 using Queue = std::list<T>;
 
@@ -68,9 +69,10 @@ class RemoteStream final : public Crossing, private ClientStream {
 
   [[nodiscard]] std::shared_ptr<RemoteStream> self() { return {shared_from_this(), this}; }
 
-  // On the network thread, down to begin().
+  // This function, write_responses() and the work passed to at_client() run on the network thread.
   net::Awaitable<void> read_requests() {
-    // gRPC's head leaves with the first read, and a method may refuse its caller before that.
+    // Do not read before the handler asks for a request. The first read sends gRPC's response headers, and the handler
+    // may want to refuse its caller before that.
     co_await may_read_.wait();
     for (bool has_more = true; has_more;) {
       std::optional<api::Request> request = co_await client_->read();
@@ -82,13 +84,15 @@ class RemoteStream final : public Crossing, private ClientStream {
       sides_.to_replica.send([stream = self(), request = std::move(request), bytes]() mutable {
         stream->on_request(std::move(request), bytes);
       });
-      // The client's side counts a long message until the next read.
+      // Delay the next read until the handler has caught up. Until that read, the client's connection still accounts
+      // for the memory of a large message.
       while (has_more && unread_bytes_ >= read_ahead_bytes) co_await may_read_.wait();
     }
   }
 
   net::Awaitable<void> write_responses(net::TaskGroup* tasks) {
-    // Also when a write has ended the call.
+    // Cancel the task that reads requests however this function exits, even if a write throws because the call has
+    // ended.
     struct End {
       net::TaskGroup& tasks;
       ~End() { tasks.cancel(); }
@@ -115,7 +119,7 @@ class RemoteStream final : public Crossing, private ClientStream {
     if (refusal_) client_->refuse(*refusal_);
   }
 
-  // Has the network thread do this, unless the client is gone.
+  // Runs `work` on the network thread, unless the client has disconnected by then.
   template <class Work>
   void at_client(Work work) {
     sides_.to_network.send([stream = self(), work = std::move(work)]() mutable {
@@ -123,7 +127,7 @@ class RemoteStream final : public Crossing, private ClientStream {
     });
   }
 
-  // On the replica's thread.
+  // This function and all functions after it run on the replica's thread.
   void begin() override { run(serve()); }
   net::Awaitable<void> serve() { end_.emplace(co_await sides_.services.stream(&method_, this, &context_)); }
   void on_task_end() override {
@@ -179,7 +183,7 @@ class RemoteStream final : public Crossing, private ClientStream {
     });
     net::throw_cancelled();
   }
-  // As of the network thread's last tick.
+  // Returns how long the client has not accepted data, as measured at the last tick of the network thread's watchdog.
   [[nodiscard]] base::Duration stalled_for() const override { return base::Duration(stalled_ns_); }
   void abort() override {
     at_client([](RemoteStream& stream) { stream.client_->abort(); });
@@ -187,9 +191,10 @@ class RemoteStream final : public Crossing, private ClientStream {
 
   const api::Method& method_;
   base::SharedCount stalled_ns_;
-  std::optional<StreamEnd> end_;  // set before has_ended_; nothing: the method was cancelled
+  // The handler's result, or nullopt if the handler was cancelled. It is written before `has_ended_` is set.
+  std::optional<StreamEnd> end_;
 
-  // Of the network thread.
+  // The following fields belong to the network thread.
   ClientStream* client_ = nullptr;
   std::size_t unread_bytes_ = 0;
   net::Event may_read_;
@@ -198,14 +203,15 @@ class RemoteStream final : public Crossing, private ClientStream {
   std::optional<api::Status> refusal_;
   bool has_ended_ = false;
 
-  // Of the replica's thread.
+  // The following fields belong to the replica's thread.
   CallContext context_;
   Queue<api::Request> requests_;
-  std::size_t arrived_bytes_ = 0;  // since it has last asked for more
+  // The size of the requests that have arrived since read() last asked the network thread for more.
+  std::size_t arrived_bytes_ = 0;
   bool is_asking_ = false;
   bool has_all_requests_ = false;
   net::Event has_request_;
-  std::size_t unwritten_bytes_ = 0;  // of the responses that the network thread has yet to write
+  std::size_t unwritten_bytes_ = 0;  // The size of the responses that the network thread has not written yet.
   net::Event has_room_;
 };
 

@@ -1,12 +1,14 @@
-// A stream whose client is on a network thread and whose method runs on the replica's thread. Requests are read a little
-// ahead. A response waits for its client as on one thread, unless it `is_followed`.
+// Connects a stream's client on a network thread to its handler on the replica's thread. A limited amount of requests
+// is read ahead. Writing a response blocks the handler until the client has accepted it, just as on a single thread,
+// unless the response has `is_followed` set.
 #pragma once
 
 #include "service/remote/crossing.hpp"
 
 namespace whitewater::service {
 
-// Awaited on the network thread; cancelling it there cancels the method.
+// Runs a streaming method on the replica's thread. Await this on the network thread. Cancelling it there also cancels
+// the method.
 net::Awaitable<StreamEnd> cross_stream(Sides* sides, const api::Method* method, ClientStream* client,
                                        CallContext* context);
 
