@@ -9,7 +9,7 @@ using Peer = DoctorInput::Peer;
 
 bool has_no_pod(const Peer& peer) { return peer.is_scaled_in || peer.absent_ms.has_value(); }
 
-// "2 of 3 members"
+// Returns a phrase such as "2 of 3 members".
 std::string share(std::size_t count, std::size_t all, bool is_of_voters) {
   return std::to_string(count) + " of " + std::to_string(all) + (is_of_voters ? " voting members" : " members");
 }
@@ -19,7 +19,8 @@ std::string scale_back(const DoctorInput& in) {
   return "`kubectl scale --replicas=" + std::to_string(in.peers.size() + 1) + set + "`";
 }
 
-// For a cluster without a leader: whether enough members are stopped to explain it.
+// Checks whether a cluster without a leader has lost its majority because voters were stopped or have no pod. Returns
+// an empty result if that is not the explanation.
 AbsentMembers judge_lost_majority(const DoctorInput& in) {
   std::size_t voters = in.health.member == Standing::voter ? 1 : 0;
   std::size_t there = voters;
@@ -51,7 +52,8 @@ AbsentMembers judge_lost_majority(const DoctorInput& in) {
   return absent;
 }
 
-// A StatefulSet that shrinks removes its highest ordinals. A gap below a running pod has another cause.
+// Returns true if the members in `gone` have higher pod ordinals than all other members. A StatefulSet that is scaled
+// in removes its highest ordinals, so a missing pod below a running one has another cause.
 bool are_highest_ordinals(const DoctorInput& in, const std::vector<const Peer*>& gone) {
   std::optional<std::uint32_t> lowest;
   for (const Peer* peer : gone) {

@@ -1,5 +1,6 @@
-// What `whitewater doctor` says about members that are absent on purpose: scaled in, or stopped and not started again.
-// Silence alone is no sign of that. Pure, any thread; the facts come with DoctorInput.
+// The findings of `whitewater doctor` about members that are absent on purpose, because they were scaled in, or were
+// stopped and not started again. A member that merely does not respond does not count as absent on purpose. The
+// functions read only their DoctorInput, do no I/O, and may run on any thread.
 #pragma once
 
 #include <optional>
@@ -9,11 +10,11 @@
 
 namespace whitewater::status {
 
-// A pod that is replaced has no address for some seconds, or longer on a slow volume, and DNS remembers that for up to
-// 30 s.
+// How long a member must be missing from discovery before it counts as scaled in. A pod that is being replaced has no
+// address for some seconds, or longer on a slow volume, and DNS caches that answer for up to 30 s.
 inline constexpr std::int64_t absent_ms_min = 60'000;
 
-// The end of each next step for a lost majority.
+// The advice that is appended to the next step of every finding about a lost majority.
 inline constexpr const char* lost_volumes_step =
     "Only if the volumes of a majority are gone for good: run `whitewater force-new-cluster` beside the member with "
     "the highest commit index (`whitewater members`), or start its `etcd` with --force-new-cluster. That member goes "
@@ -22,8 +23,9 @@ inline constexpr const char* lost_volumes_step =
 
 struct AbsentMembers {
   std::optional<Finding> finding;
-  std::vector<const DoctorInput::Peer*> members;  // the members that the finding is about
-  bool explains_no_leader = false;                // without them there is no majority
+  std::vector<const DoctorInput::Peer*> members;  // The absent members that `finding` is about.
+  // True if the cluster has no majority, and so no leader, because these members are absent.
+  bool explains_no_leader = false;
 };
 [[nodiscard]] AbsentMembers judge_absent_members(const DoctorInput& input);
 

@@ -8,7 +8,8 @@
 namespace whitewater::status {
 namespace {
 
-// Interpolates within the bucket, as Prometheus does. A value beyond the last bound counts as that bound.
+// Estimates a quantile of a histogram of seconds, and returns it in microseconds. Like Prometheus, it interpolates
+// linearly within the bucket. A value above the last bucket bound counts as that bound.
 std::uint64_t quantile_us(std::span<const double> bounds, std::span<const std::uint64_t> counts, double quantile) {
   double rank = quantile * static_cast<double>(std::accumulate(counts.begin(), counts.end(), std::uint64_t{0}));
   if (rank == 0) return 0;

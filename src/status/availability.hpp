@@ -1,14 +1,21 @@
-// The one answer to "may this member serve this call?" Every state that makes a member unready is an Obstacle. The services
-// refuse calls by these obstacles (service::Guard), and the probes, `doctor` and the cluster page report them (health.hpp).
-// A new state needs an Obstacle, a place in a call class or in `served_anyway`, and its words for operators (health.cpp).
-// If it refuses calls, it also needs its words for clients (service/guard.cpp). Pure, any thread.
+// This file is the only place that decides whether this member may serve a request. Every state that makes a member
+// unready is an Obstacle. The services refuse requests based on these obstacles (service::Guard). The probes, `doctor`
+// and the cluster's web page report them (health.hpp).
+//
+// To add a state:
+// 1. Add an Obstacle, and list it in a CallClass or in `served_anyway`.
+// 2. Add its message for operators (health.cpp).
+// 3. If it refuses requests, add its message for clients (service/guard.cpp).
+//
+// The code does no I/O and may run on any thread.
 #pragma once
 
 #include <cstdint>
 
 namespace whitewater::status {
 
-// Where several apply, a client is told the first.
+// The states that make a member unready or make it refuse requests, as bit flags. If several apply, the client gets the
+// error for the first one in this list.
 enum class Obstacle : std::uint32_t {
   none = 0,
   no_replica = 1U << 0U,
@@ -22,7 +29,8 @@ enum class Obstacle : std::uint32_t {
   standby_loading = 1U << 8U,
   standby = 1U << 9U,
   fenced = 1U << 10U,
-  // ServingState does not track the following ones, because they refuse no call. HealthInput has their facts.
+  // The obstacles from here on never cause a request to be refused, so ServingState does not track them. The health
+  // checks derive them from HealthInput.
   stale_standby = 1U << 11U,
   damage_reported = 1U << 12U,
   store_failed = 1U << 13U,
@@ -37,7 +45,7 @@ enum class Obstacle : std::uint32_t {
 };
 inline constexpr unsigned obstacle_count = 22;
 
-// The calls that the same obstacles refuse.
+// A class of requests, defined by the set of obstacles that make a member refuse them.
 struct CallClass {
   std::uint32_t obstacles = 0;
   constexpr CallClass operator|(Obstacle more) const { return {obstacles | static_cast<std::uint32_t>(more)}; }
@@ -47,38 +55,49 @@ struct CallClass {
 
 namespace calls {
 
-// Every method of the API, except those with which an operator examines and saves a member (service::Dispatcher). With
-// these obstacles the member's data is not that of the cluster which the client means.
+// The obstacles that block every API method, except the methods that an operator needs to examine a member and save its
+// data (service::Dispatcher). With these obstacles, the member's data does not belong to the cluster that the client
+// wants to reach.
 inline constexpr CallClass any = CallClass() | Obstacle::outranked | Obstacle::diverged;
-// Any use of the store. A read barrier, which makes a member catch up, needs no more than this.
+// The obstacles that block any use of the store. A read barrier, which makes a member catch up, is blocked only by
+// these.
 inline constexpr CallClass store = CallClass() | Obstacle::no_replica | Obstacle::store_damaged;
 inline constexpr CallClass login = store | Obstacle::enabling_auth;
-// A store that has not caught up may say that auth is off, or that a key does not exist.
+// The obstacles that block ordinary client requests. A member must catch up first, because a stale store could wrongly
+// report that auth is off or that a key does not exist.
 inline constexpr CallClass client = store | Obstacle::catching_up;
 inline constexpr CallClass keys = client | Obstacle::standby_loading;
-// An operator saves a snapshot of an outranked or diverged member before that member's data is given up.
+// The obstacles that block saving a snapshot. `outranked` and `diverged` are not among them, because an operator saves
+// a snapshot of such a member before its data is discarded.
 inline constexpr CallClass snapshot = client | Obstacle::disputed | Obstacle::read_only;
-// A standby forwards these.
+// The obstacles that block writes. Being a standby is not among them, because a standby forwards writes to its source
+// cluster.
 inline constexpr CallClass write = snapshot | any;
 inline constexpr CallClass backup = write | Obstacle::standby_loading;
-// Changes of users and fences.
+// The obstacles that block changes to users and fences. A standby refuses these requests instead of forwarding them to
+// its source cluster.
 inline constexpr CallClass never_forwarded = client | any | Obstacle::standby;
 
 }  // namespace calls
 
-// With these obstacles a member is not ready, and still takes the calls that reach it. None of them can make an answer wrong.
+// The obstacles that make a member unready but do not make it refuse the requests that still reach it. None of them can
+// cause a wrong response.
 inline constexpr CallClass served_anyway =
     CallClass() |
-    // A fence refuses a write when it is applied, because this member may not know yet that the fence is lifted.
+    // A cluster that a standby has fenced rejects writes only when it applies them, because this member may not know
+    // yet that the fence was lifted.
     Obstacle::fenced |
-    // A write or a linearizable read goes through the leader, or through the source of a standby, and fails without it.
+    // The following obstacles cannot cause a wrong result, because writes and linearizable reads go through the leader
+    // (or through a standby's source cluster), and fail if it is unreachable.
     Obstacle::stale_standby | Obstacle::not_member | Obstacle::learner | Obstacle::no_leader | Obstacle::behind |
     Obstacle::disk_stalled |
-    // Only a call that meets the faulty record fails.
+    // After damage or a store failure, only the requests that touch the faulty record fail.
     Obstacle::damage_reported | Obstacle::store_failed |
-    // Until the initial check has ended, the member also counts as catching up.
+    // `unchecked` does not have to refuse requests, because the member also counts as catching up until the initial
+    // check of its store has ended.
     Obstacle::unchecked |
-    // The member answers as long as it can, while the probes send new clients elsewhere.
+    // An overloaded or draining member responds as long as it can, while its failing readiness probe directs new
+    // clients to other members.
     Obstacle::overloaded | Obstacle::draining;
 
 inline constexpr CallClass refusing_obstacles = calls::backup | calls::login | calls::never_forwarded;
@@ -87,23 +106,33 @@ static_assert((refusing_obstacles.obstacles ^ served_anyway.obstacles) == (1U <<
 
 struct ServingState {
   bool has_replica = true;
-  bool is_store_damaged = false;        // see service::ReplicaAccess
-  bool is_outranked = false;            // another cluster under the same service stays, and this one has to go
-  bool is_diverged = false;             // the other members hold another history, so this one can follow none of them
-  bool has_caught_up = true;            // with what was committed when this run first heard a leader
-  bool serves_before_catch_up = false;  // the option of that name
-  bool waits_for_auth = false;          // root_password_file is set, and auth is not enabled yet
-  bool is_disputed = false;             // the members' data differ, and no majority agrees
-  bool is_read_only = false;            // damage has stopped the writes of a member that is alone
+  // True if the store is damaged, or if its repaired copy has not caught up yet (see service::ReplicaAccess).
+  bool is_store_damaged = false;
+  // True if a second cluster runs under the same service and takes precedence, so that this member's cluster has to be
+  // given up.
+  bool is_outranked = false;
+  // True if this member's log has forked from that of the other members, so that it cannot follow any of them.
+  bool is_diverged = false;
+  // True once the member has applied everything that was committed when it first heard from a leader after its start.
+  bool has_caught_up = true;
+  // The option serves_before_catch_up, which lets a member serve clients before it has caught up.
+  bool serves_before_catch_up = false;
+  bool waits_for_auth = false;  // True if root_password_file is set but auth is not enabled yet.
+  bool is_disputed = false;     // True if the members' stores differ and no majority agrees on which one is right.
+  // True if this is the only member of its cluster, and it has stopped accepting writes because its store is damaged.
+  bool is_read_only = false;
   bool is_standby = false;
-  bool is_loading = false;  // a standby, whose keys are no state that its source ever had
-  bool is_stale = false;    // a standby that cannot serve current data. It counts as a member without a leader
-  bool is_fenced = false;   // by a standby, which has raised the alarm CORRUPT
+  // True while a standby is loading data from its source cluster. Its keys then form a state that the source never had.
+  bool is_loading = false;
+  // True if this is a standby that cannot serve current data. It is treated like a member without a leader.
+  bool is_stale = false;
+  bool is_fenced = false;  // True if a standby has fenced this cluster by raising the CORRUPT alarm.
 
   [[nodiscard]] constexpr Obstacle obstacle_to(CallClass call) const {
     using enum Obstacle;
     const auto when = [](bool applies, Obstacle one) { return applies ? static_cast<std::uint32_t>(one) : 0U; };
-    // A diverged member never catches up, so its own store is the newest that there is of its history.
+    // A diverged member is not reported as catching up, because it never will catch up. Its own store is already the
+    // newest state of its branch of the history.
     const std::uint32_t present =
         when(!has_replica, no_replica) | when(is_store_damaged, store_damaged) | when(is_outranked, outranked) |
         when(is_diverged && !serves_before_catch_up, diverged) |
@@ -111,7 +140,8 @@ struct ServingState {
         when(waits_for_auth, enabling_auth) | when(is_disputed, disputed) | when(is_read_only, read_only) |
         when(is_loading, standby_loading) | when(is_standby, standby) | when(is_fenced, fenced);
     const std::uint32_t refusing = present & call.obstacles;
-    return static_cast<Obstacle>(refusing & -refusing);  // the lowest bit
+    // Isolate the lowest set bit, which is the first obstacle that applies.
+    return static_cast<Obstacle>(refusing & -refusing);
   }
   [[nodiscard]] constexpr bool serves(CallClass call) const { return obstacle_to(call) == Obstacle::none; }
 };

@@ -1,5 +1,6 @@
-// BusyClients: what the clients of a member have done lately. Its memory is bounded however many clients there are: it keeps
-// those with most calls, most bytes and most watches. Pure. Owned by the ClientMeter; the replica's thread.
+// BusyClients tracks the recent load that each client puts on a member. It keeps only the clients with the most
+// requests, bytes or watches, so its memory is bounded however many clients there are. It does no I/O. ClientMeter owns
+// it and uses it on the replica's thread.
 #pragma once
 
 #include <compare>
@@ -13,24 +14,27 @@
 
 namespace whitewater::status {
 
-// Rates of clients and of prefixes are taken over so many samples.
+// The number of most recent samples over which the request rates of clients and of key prefixes are averaged.
 inline constexpr std::size_t recent_samples = 5;
 
 struct ClientName {
   static constexpr std::size_t text_bytes_max = 256;
 
-  std::string name{};      // of its user, else of its certificate; empty: it has none
-  std::string address{};   // empty: a local process
-  std::uint16_t port = 0;  // 0: all its connections from that address, but for those that are listed with their port
+  // The client's user name, or else the common name of its certificate. It is empty if the client has neither.
+  std::string name{};
+  std::string address{};  // The client's network address, or empty for a local process.
+  // The client's port, if this entry describes a single connection. With 0, the entry covers all of the client's
+  // connections from `address` that are not listed separately.
+  std::uint16_t port = 0;
   auto operator<=>(const ClientName&) const = default;
 };
 
 struct ClientCounts {
   CallCounts calls;
-  std::uint64_t refusals = 0;  // for want of room, or by a quota
+  std::uint64_t refusals = 0;  // The number of requests that were refused for lack of memory or space, or by a quota.
   std::uint64_t received_bytes = 0;
   std::uint64_t sent_bytes = 0;
-  // At the end of a sample.
+  // The numbers of connections and watches that are open at the end of a sample.
   std::uint64_t connections = 0;
   std::uint64_t watches = 0;
 
@@ -41,24 +45,26 @@ struct ClientCounts {
 
 struct ClientLoad {
   ClientName who;
-  ClientCounts counts;  // a minute, but for connections and watches
+  ClientCounts counts;  // The client's load as rates per minute. Only `connections` and `watches` are absolute numbers.
 };
 
-// The `count` clients with most calls, in that order. Then those that are among the first `count` by bytes or by watches.
+// Returns the `count` clients with the most requests, busiest first. They are followed by any other clients that are
+// among the top `count` by bytes or by watches.
 [[nodiscard]] std::vector<ClientLoad> busiest_of(const std::map<ClientName, ClientCounts>& clients, std::size_t count);
 
 class BusyClients {
  public:
-  // With so many clients in one sample, only the busiest `kept_max` of each kind stay.
+  // When a sample reaches `counted_max` clients, it is trimmed to the top `kept_max` clients by requests, by bytes and
+  // by watches.
   static constexpr std::size_t counted_max = 4096;
   static constexpr std::size_t kept_max = 128;
 
-  // To the open sample.
+  // Adds `counts` to the client's totals in the current sample.
   void add(const ClientName& who, const ClientCounts& counts);
-  // Once in each sample_interval.
+  // Ends the current sample, which lasted `length`, and begins the next. The owner calls this once per sample_interval.
   void end_sample(base::Duration length);
 
-  // Over the recent_samples.
+  // Returns the busiest clients, with their rates per minute averaged over the last `recent_samples` samples.
   [[nodiscard]] std::vector<ClientLoad> busiest(std::size_t count) const;
 
  private:

@@ -1,7 +1,7 @@
-// CallSamples: which keys a member's clients have called for lately, as a random sample of bounded size. The store knows what
-// was written, but a read and a failed write leave no trace. A call is the likelier to be kept the more it costs, so a few
-// large lists are not lost among many small reads (priority sampling, by Duffield, Lund and Thorup). Pure. Owned by the
-// KvService; the replica's thread.
+// CallSamples keeps a random sample, of bounded size, of the keys that a member's clients have recently requested. It
+// is needed because reads and failed writes leave no trace in the store. The more a request costs, the more likely it
+// is to be kept, so a few large range reads are not lost among many small reads (priority sampling, by Duffield, Lund
+// and Thorup). It does no I/O. KvService owns it and uses it on the replica's thread.
 #pragma once
 
 #include <cstdint>
@@ -20,16 +20,17 @@ namespace whitewater::status {
 class CallSamples {
  public:
   static constexpr std::size_t keys_per_sample = 256;
-  static constexpr std::size_t key_bytes_max = 256;  // the rest is cut off
+  static constexpr std::size_t key_bytes_max = 256;  // Longer keys are truncated to this size.
 
   void on_read(std::string_view key) { offer(key, {.reads = 1}); }
   void on_answer(std::string_view key, std::size_t bytes) { offer(key, {.bytes = bytes}); }
-  // Whatever becomes of it.
+  // Records an attempted write, whether or not it succeeds later.
   void on_write(std::string_view key, std::size_t bytes) { offer(key, {.tried_writes = 1, .bytes = bytes}); }
-  // Once in each sample_interval.
+  // Ends the current sample, which lasted `length`, and begins the next. The owner calls this once per sample_interval.
   void end_sample(base::Duration length);
 
-  // For a minute, over the recent_samples. Each key also stands for calls that were not kept.
+  // Returns the estimated load per minute on each sampled key, averaged over the last `recent_samples` samples. The
+  // numbers are scaled up to account for the requests that the sampling dropped.
   [[nodiscard]] std::vector<kv::KeyLoad> recent() const;
 
  private:
@@ -39,8 +40,8 @@ class CallSamples {
     std::string key;
   };
   struct Sample {
-    std::vector<Call> calls;  // a heap, the lowest priority first
-    double threshold = 0;     // the highest priority of the calls that are not kept
+    std::vector<Call> calls;  // The sampled requests, as a min-heap ordered by priority.
+    double threshold = 0;     // The highest priority among the requests that were dropped from the sample.
     base::Duration length{0};
   };
 

@@ -7,7 +7,7 @@
 namespace whitewater::status {
 namespace {
 
-// By the enumerators' numbers.
+// The names of repair::Condition and repair::Part, indexed by enumerator value.
 constexpr std::array<std::string_view, 6> condition_names{"whole",    "mending", "stuck",
                                                           "disputed", "worn",    "left_alone"};
 constexpr std::array<std::string_view, repair::part_count> part_names{"store", "log", "small_file", "difference"};

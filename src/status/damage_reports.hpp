@@ -1,6 +1,7 @@
-// The members' reports of damage as JSON: the answer of /whitewater/check, and a part of the overview. Written by the
-// member that is asked, and read by `whitewater check`. One list of the fields serves both. A report names files, offsets
-// and revisions, and no key. Pure, any thread.
+// The JSON encoding of the members' damage reports. It is the response of /whitewater/check, and is also part of the
+// cluster overview. The member that gets the request writes it, and `whitewater check` reads it, both from the same
+// list of fields. A report contains file names, offsets and revisions, but never a key. The functions do no I/O and may
+// run on any thread.
 #pragma once
 
 #include <optional>
@@ -13,18 +14,20 @@
 
 namespace whitewater::status {
 
-// POST begins a scrub and a comparison on every member. GET only asks.
+// A POST to this path starts a scrub and a comparison of the stores on every member. A GET only returns the members'
+// damage reports.
 inline constexpr std::string_view check_path = "/whitewater/check";
 
-// The enumerator's name, as JSON and the labels of metrics have it.
+// Returns the enumerator's name as it appears in JSON and in metric labels.
 [[nodiscard]] std::string_view describe(repair::Condition condition);
 [[nodiscard]] std::string_view describe(repair::Part part);
 
-// [{"id":…,"name":…,"earlier_version":…,"report":{"condition":…,"damage":…,"scrub":{…},…}},…] without a newline. A member
-// that has not reported has no "report".
+// Encodes the reports as a JSON array without a trailing newline:
+// [{"id":…,"name":…,"earlier_version":…,"report":{"condition":…,"damage":…,"scrub":{…},…}},…]
+// The key "report" is omitted for a member that has not reported.
 [[nodiscard]] std::string encode_reports(std::span<const repair::MemberReport> members);
-// Nothing for a body that is no such list. Missing keys read as empty, zero or false. A condition that this version does
-// not know reads as stuck.
+// Parses the output of encode_reports(), and returns nullopt if `body` is not a list of reports. Missing keys are read
+// as empty, zero or false. A condition that this version does not know is read as `stuck`.
 [[nodiscard]] std::optional<std::vector<repair::MemberReport>> parse_reports(std::string_view body);
 
 }  // namespace whitewater::status

@@ -47,7 +47,8 @@ std::size_t wanted_peers(const DoctorInput& in) {
   return in.bootstrap.members != 0 ? lasting_members(in) : static_cast<std::size_t>(in.bootstrap.expect);
 }
 
-// Whether bootstrap itself names the next step; if not, the cause may be that discovery finds no peers.
+// Returns true if damage or the bootstrap's own status explains why this member is still waiting for a cluster.
+// Otherwise the cause may be that discovery finds no peers.
 bool has_cause_of_its_own(const DoctorInput& in) {
   const auto& bootstrap = in.bootstrap;
   if (!in.health.damage.empty()) return true;
@@ -79,7 +80,7 @@ std::string bootstrap_step(const DoctorInput& in) {
   return there + ". --bootstrap-expect N states how many members found the cluster, for less waiting and more safety";
 }
 
-// What to do about a check that fails; `about` and the step.
+// Maps a failed health check to the topic and the recommended next step of its finding.
 struct CheckRow {
   std::string_view check;
   std::string_view about;
@@ -107,7 +108,8 @@ constexpr CheckRow check_rows[] = {
     {"not_draining", "process", "it was asked to stop or to drain; a restart makes it ready again"},
 };
 
-// Without a majority nobody can be elected, and no member can be added or removed. Does nothing while there is one.
+// If no majority of the voters responds, adds that fact to `finding` and replaces its next step. Without a majority, no
+// leader can be elected and no member can be added or removed. Does nothing while a majority responds.
 void explain_lost_majority(const DoctorInput& in, Finding& finding) {
   const auto votes = [](const DoctorInput::Peer& peer) {
     return peer.is_reachable && peer.role != MemberRole::learner && peer.role != MemberRole::damaged;
@@ -122,7 +124,8 @@ void explain_lost_majority(const DoctorInput& in, Finding& finding) {
   finding.next_step += lost_volumes_step;
 }
 
-// The members that run may be a majority, and still elect nobody.
+// Extends the finding about a missing leader if this member's disk has lost acknowledged entries. The member does not
+// help to elect a leader that lacks those entries, so even a majority of running members may fail to elect one.
 void explain_lost_entries(const DoctorInput& in, Finding& finding) {
   if (in.disk.returned.empty() || in.health.serving.has_caught_up) return;
   finding.text += "; " + in.disk.returned + ", and helps elect no leader without them";
@@ -138,14 +141,18 @@ const CheckRow* row_of(std::string_view check) {
   return row == std::end(check_rows) ? nullptr : row;
 }
 
-// Checks that fail only because of another failure are left out.
+// Returns true if the failure of `check` is only a consequence of another problem. `doctor` does not report such
+// checks.
 bool is_consequence(std::string_view check, const DoctorInput& in, const AbsentMembers& absent) {
   if (check == "leader" && absent.explains_no_leader) return true;
-  // The members of an outranked cluster are to be given up, so forcing one of them would be the wrong step.
+  // If another cluster takes precedence over this one, this cluster's members are to be given up. The usual advice for
+  // a missing leader, to force a new cluster from one of them, would then be wrong.
   if (check == "leader" && in.health.serving.is_outranked) return true;
-  // judge_histories() has the cause. The usual advice for these checks could cost one of the histories.
+  // If the members' logs have forked, judge_histories() reports that as the cause. The usual advice for these checks
+  // could destroy one of the two histories.
   if (in.health.serving.is_diverged && (check == "leader" || check == "serving" || check == "applied")) return true;
-  if (check == "applied" && !in.health.is_leader_known) return true;  // only a leader tells how far the cluster is
+  // Without a leader, a member cannot learn the cluster's commit index, so it cannot catch up.
+  if (check == "applied" && !in.health.is_leader_known) return true;
   if (!in.health.damage.empty()) {
     if (check == "serializable_read" || check == "applied" || check == "initial_check") return true;
     if (check == "serving" && is_waiting_for_cluster(in)) return true;
@@ -163,7 +170,7 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     if (std::find(told.begin(), told.end(), result.error) != told.end()) continue;
     told.push_back(result.error);
     Finding finding{Severity::problem, "process", result.error, {}};
-    // add_standby() reports these two.
+    // Skip a loading or stale standby, because add_standby() reports both.
     if (result.obstacle == Obstacle::standby_loading || result.obstacle == Obstacle::stale_standby) continue;
     if (result.name == "data_corruption" && in.health.damage.empty() && in.health.serving.is_fenced) {
       finding.about = standby_subject;
@@ -203,7 +210,8 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
 }
 
 void add_clients(const DoctorInput& in, Findings& findings) {
-  if (in.clients.is_crowded && in.health.overload.empty()) {  // else a check says it
+  // An overloaded member needs no warning here, because a failed health check already reports the overload.
+  if (in.clients.is_crowded && in.health.overload.empty()) {
     findings.push_back(
         {Severity::warning, clients_subject,
          "the memory for connections, streams and watches runs out, and large clients get no more; the largest is " +
@@ -224,7 +232,8 @@ void add_clients(const DoctorInput& in, Findings& findings) {
        "look whether that client is paused, short of CPU, or behind a slow network", true});
 }
 
-// Any user may see the findings, so they name no prefix.
+// Warns if prefix quotas are nearly or fully used. The finding gives only counts and no prefixes, because any user may
+// see it.
 void add_quotas(const DoctorInput& in, Findings& findings) {
   if (in.quotas.near == 0) return;
   std::string text = "prefixes that have used 80 % of their quota or more: " + std::to_string(in.quotas.near);
@@ -236,7 +245,8 @@ void add_quotas(const DoctorInput& in, Findings& findings) {
 }
 
 void add_bootstrap(const DoctorInput& in, Findings& findings) {
-  if (!in.bootstrap.other_cluster.empty() && !in.health.serving.is_outranked) {  // else a check says it
+  // If the other cluster takes precedence over this one, a failed health check already reports it.
+  if (!in.bootstrap.other_cluster.empty() && !in.health.serving.is_outranked) {
     findings.push_back({Severity::problem, bootstrap_subject,
                         in.bootstrap.rivalry.empty()
                             ? "another cluster, " + in.bootstrap.other_cluster + ", answers under this service"
@@ -279,7 +289,8 @@ void add_discovery(const DoctorInput& in, Findings& findings) {
     findings.push_back({Severity::ok, discovery_subject, "no discovery: " + discovery.reason, {}});
     return;
   }
-  // A formed cluster knows its members. It needs discovery only for members that move or join.
+  // A discovery failure is only a warning once the cluster has formed. The cluster then knows its members, and needs
+  // discovery only for members that move or join.
   const Severity severity = is_waiting_for_cluster(in) ? Severity::problem : Severity::warning;
   for (const std::string& problem : discovery.access_problems) {
     findings.push_back({discovery.is_known ? Severity::warning : severity, discovery_subject, problem,
@@ -290,7 +301,8 @@ void add_discovery(const DoctorInput& in, Findings& findings) {
   const std::size_t wanted = wanted_peers(in);
   const std::string since = std::to_string(discovery.stale_ms / 1000) + " s";
   const std::string error = discovery.last_error.empty() ? "" : ": " + discovery.last_error;
-  // A peers file is written once, and the first pod's is written before any peer exists.
+  // An empty peers file is harmless if all members are reachable. The file is written only once, and the first pod's
+  // file is written before any peer exists.
   const bool is_needless = !discovery.names_everybody && !is_waiting_for_cluster(in) && !in.peers.empty() &&
                            std::ranges::all_of(in.peers, &DoctorInput::Peer::is_reachable);
   if (!discovery.is_known && is_needless) {
@@ -414,7 +426,8 @@ void add_config(const DoctorInput& in, Findings& findings) {
          "correct " + config.path +
              " before anything restarts this member; until then it goes on with the options that it has. Members that "
              "share the file are in the same danger"});
-    return;  // a restart is no way out now
+    // Do not go on to advise a restart, because it would fail with this file.
+    return;
   }
   if (config.waiting_for_restart.empty()) return;
   findings.push_back({Severity::warning, options_subject,
@@ -430,7 +443,8 @@ void add_placement(const DoctorInput& in, Findings& findings) {
   }
 }
 
-// Two members with one name are normal only while one replaces the other.
+// Reports a problem if several running members have the same name. Sharing a name is normal only while one member
+// replaces the other.
 void add_doubles(const DoctorInput& in, Findings& findings) {
   std::map<std::string, std::vector<std::string>> addresses{{in.name, {in.address}}};
   for (const auto& peer : in.peers) {
@@ -447,7 +461,8 @@ void add_doubles(const DoctorInput& in, Findings& findings) {
   }
 }
 
-// Damage, a sickness and a missing leader have findings of their own.
+// Warns about peers that are reachable but not ready. It skips the causes that have their own findings: damage,
+// sickness, a forked log and a missing leader.
 void add_unready_peers(const DoctorInput& in, Findings& findings) {
   if (!in.health.is_leader_known) return;
   for (const auto& peer : in.peers) {
@@ -472,7 +487,7 @@ std::string silent_peer_step(const DoctorInput& in, const DoctorInput::Peer& pee
     return "start it again, or start a new member, which takes its vote. If it was scaled in, " + remove +
            " takes it out now";
   }
-  // Peers are listed where there is no Kubernetes.
+  // A static list of peers implies that the cluster does not run on Kubernetes, so the advice refers to systemd.
   const std::string look = in.discovery.method == "static"
                                ? "look at its process and its log (`systemctl status whitewater` at its machine)"
                                : "`kubectl get pod " + peer.name + "` and its log";
@@ -518,9 +533,11 @@ std::vector<std::string> names_with_role(const DoctorInput& in, MemberRole role)
   return names;
 }
 
-// Compares the number of members that was asked for with the configuration and with the members' own reports.
+// Checks that the cluster has as many members as the `doctor` request expects, that enough of them vote, and that
+// exactly one reports being the leader.
 void add_wanted(const DoctorInput& in, Findings& findings) {
-  if (in.members_wanted == 0 || in.bootstrap.members == 0) return;  // without a cluster there is a problem already
+  // A member without a cluster is already reported as a problem elsewhere.
+  if (in.members_wanted == 0 || in.bootstrap.members == 0) return;
   Findings found;
   const std::string wanted = std::to_string(in.members_wanted);
   const std::size_t members = lasting_members(in);
@@ -535,7 +552,7 @@ void add_wanted(const DoctorInput& in, Findings& findings) {
                    "` takes out the highest ordinals, `whitewater member remove NAME` any other"
              : "a missing member joins once it runs and finds the others: run `whitewater doctor` there"});
   }
-  // The number of voters is kept odd and has a limit. Further members hold the data without a vote.
+  // The cluster keeps its number of voters odd and at most max_voters. Any further members are learners.
   const std::uint64_t voters_most = std::min(in.members_wanted, in.max_voters);
   const std::uint64_t voters = voters_most % 2 == 0 ? voters_most - 1 : voters_most;
   const auto learners = names_with_role(in, MemberRole::learner);

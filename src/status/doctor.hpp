@@ -1,7 +1,9 @@
-// What `whitewater doctor` says about a member: facts in, findings out, each with a next step where there is one (GET
-// /whitewater/doctor). The health checks (health.hpp) decide whether a member is ready; each check that fails is a
-// problem here, so a member that is not ready always has one. The other findings explain a problem, or warn of a later
-// one. Filled by the server; pure, any thread.
+// The logic of `whitewater doctor` (GET /whitewater/doctor). It turns facts about a member, which the server collects,
+// into findings, each with a recommended next step if there is one.
+//
+// The health checks (health.hpp) decide whether a member is ready. Each failed check becomes a finding of severity
+// `problem`, so an unready member always has at least one. The other findings explain a problem or warn of a future
+// one. The functions do no I/O and may run on any thread.
 #pragma once
 
 #include <cstdint>
@@ -21,65 +23,88 @@
 
 namespace whitewater::status {
 
-// A write of the log that takes this long at the median makes every request at least as slow.
+// `doctor` warns of a slow disk if the median log write takes at least this long, because every write request is then
+// at least as slow.
 inline constexpr std::int64_t slow_write_us_min = 10'000;
-// Nothing in Raft needs a common clock. Certificates, tokens and people who compare log lines do.
+// `doctor` warns if a peer's clock differs from this member's by more than this. Raft does not need synchronized
+// clocks, but certificates, tokens and people who compare logs do.
 inline constexpr std::int64_t clock_offset_ms_max = 1'000;
 
 // `whitewater backup` reports several times a minute. After this long without a report, the backup counts as stalled.
 inline constexpr std::int64_t backup_silence_s_max = 120;
 
-// Below, an operator is told that a certificate expires.
+// `doctor` warns when a certificate expires in fewer than this many days.
 inline constexpr std::int64_t certificate_days_min = 21;
 
 struct DoctorInput {
   struct Bootstrap {
-    std::uint64_t expect = 0;   // founders that were stated; 0: none
-    bool is_refused = false;    // it needs a person's decision; the reason is health.phase_text
-    std::string next_step;      // what to do about health.phase_text; empty: the general advice
-    bool is_removed = false;    // this member was removed from its cluster
-    bool is_inferred = false;   // it founds, or founded in this run, with as many founders as it saw
-    bool is_foreign = false;    // it waits, because its data belongs to another namespace; health.phase_text says why
-    std::string other_cluster;  // another cluster that answers under this service; empty: none
-    std::string rivalry;        // which of the two has to go, why, and how
-    std::size_t members = 0;    // of the configuration; 0 while there is none
+    // The number of initial members that was set with --bootstrap-expect, or 0 if none was set.
+    std::uint64_t expect = 0;
+    // True if the bootstrap was refused and needs an operator's decision. `health.phase_text` has the reason.
+    bool is_refused = false;
+    // What the operator should do about the bootstrap state in `health.phase_text`. If it is empty, `doctor` gives
+    // general advice.
+    std::string next_step;
+    bool is_removed = false;  // True if this member was removed from its cluster.
+    // True if this member is bootstrapping, or has bootstrapped since its start, with a number of initial members that
+    // it inferred from the peers that it saw.
+    bool is_inferred = false;
+    // True if this member waits because its data belongs to another namespace. `health.phase_text` has the details.
+    bool is_foreign = false;
+    // The id of a second cluster that responds under the same service, or empty if there is none.
+    std::string other_cluster;
+    // A message that explains which of two clusters under the same service has to be given up, why, and how.
+    std::string rivalry;
+    std::size_t members = 0;  // The number of members in the Raft configuration, or 0 while there is no configuration.
   };
   struct Discovery {
-    std::string method;  // "dns", ...; empty: it looks for no peers
-    std::string reason;  // why this one
-    std::string place;   // where it looks
+    std::string method;  // The discovery method, such as "dns". It is empty if the member does not look for peers.
+    std::string reason;  // Why this discovery method was chosen.
+    std::string place;   // A description of where discovery looks for peers.
     std::size_t found = 0;
-    bool is_settling = false;                  // this member or the answers have just changed: more may come
-    bool names_everybody = true;               // false: a source that may leave out members by design (a peers file)
-    bool is_known = false;                     // there was a good answer
-    std::int64_t stale_ms = 0;                 // since the last good answer; since the start when there was none
-    std::string last_error;                    // of the newest attempt; empty: it was good
-    std::string next_step;                     // what to do about that error; empty: the general advice
-    std::vector<std::string> access_problems;  // verbs that the service account lacks, each with its next step
+    // True if this member has just started or the discovery results have just changed, so that more peers may still
+    // appear.
+    bool is_settling = false;
+    // False if the discovery source may leave out members by design, as a peers file does.
+    bool names_everybody = true;
+    bool is_known = false;  // True once a discovery lookup has succeeded.
+    // The time since the last successful lookup, or since the member's start if none has succeeded.
+    std::int64_t stale_ms = 0;
+    std::string last_error;  // The error of the latest lookup, or empty if that lookup succeeded.
+    // What the operator should do about `last_error`. If it is empty, `doctor` gives general advice.
+    std::string next_step;
+    // One message for each Kubernetes API verb that the service account lacks, including how to fix it.
+    std::vector<std::string> access_problems;
   };
   struct Disk {
     std::string path;
     std::string filesystem;
-    bool is_volatile = false;  // gone with the container or the pod
-    std::string sync_risk;     // why synced data may be lost: another program or a server keeps it; empty: no such risk
-    std::string returned;      // what happened when this run found its disk to be an older copy; empty: it did not
-    std::string space_risk;    // of a copy-on-write file system; empty: none
+    bool is_volatile = false;  // True if the data directory is lost together with the container or the pod.
+    // A warning that synced data may be lost because another program or a server holds the file system's data. It is
+    // empty if there is no such risk.
+    std::string sync_risk;
+    // A message that is set if the member has found, since its start, that its disk is an older copy and lacks entries.
+    // Otherwise it is empty.
+    std::string returned;
+    // A warning about running out of space on a copy-on-write file system, or empty if there is no such risk.
+    std::string space_risk;
     std::string space_advice;
-    std::string log_strategy;  // empty: the log is not open
+    std::string log_strategy;  // The I/O strategy with which the log is written, or empty if the log is not open.
     std::string log_reason;
     bool is_buffered = false;
-    std::int64_t write_us = 0;  // median of the start-up probe; 0: not measured
+    // The median latency of a durable write, as measured at startup, or 0 if it was not measured.
+    std::int64_t write_us = 0;
   };
   struct Reactor {
     std::string name;
     std::string reason;
-    bool is_second_choice = false;  // epoll, although the operator did not ask for it
-    std::string next_step;          // what makes io_uring usable here
+    bool is_second_choice = false;  // True if the member fell back to epoll although the operator did not ask for it.
+    std::string next_step;          // What the operator can do to make io_uring usable on this machine.
   };
-  // What a member's store holds, for the choice between two histories.
+  // A summary of a member's data. It helps the operator to choose a side when the members' logs have forked.
   struct Holdings {
     std::uint64_t commit_index = 0;
-    std::int64_t revision = 0;  // 0: the member has not told it
+    std::int64_t revision = 0;  // The current revision of the member's store, or 0 if the member has not reported it.
     std::uint64_t keys = 0;
   };
   struct Peer {
@@ -87,73 +112,94 @@ struct DoctorInput {
     std::string address;
     MemberRole role = MemberRole::unreported;
     bool is_reachable = false;
-    std::string reason;                           // why not reachable, or not ready
-    std::optional<std::int64_t> clock_offset_ms;  // its clock minus this one's, to about 250 ms
+    std::string reason;  // Why the peer is unreachable or not ready.
+    // The peer's clock minus this member's clock, accurate to about 250 ms.
+    std::optional<std::int64_t> clock_offset_ms;
     bool votes = true;
-    std::optional<std::uint32_t> ordinal;    // of the own StatefulSet
-    bool is_scaled_in = false;               // the StatefulSet has no place for it
-    std::optional<std::int64_t> stopped_ms;  // since it said good-bye; nothing when it was heard again
-    std::optional<std::int64_t> absent_ms;   // since discovery, which still names others, no longer names it
+    // The peer's pod ordinal, if the peer belongs to the same StatefulSet as this member.
+    std::optional<std::uint32_t> ordinal;
+    bool is_scaled_in = false;  // True if the peer's ordinal is outside the StatefulSet's current range of replicas.
+    // The time since the peer announced that it was shutting down. It is nullopt if the peer has been heard from since.
+    std::optional<std::int64_t> stopped_ms;
+    // The time since discovery stopped listing the peer while it still lists other members.
+    std::optional<std::int64_t> absent_ms;
     base::Symptom symptom = base::Symptom::none;
     bool is_ready = true;
     std::uint64_t id = 0;
-    std::uint64_t fork_index = 0;  // from this entry on it holds another history than this member; 0: it does not
+    // The first log index at which the peer's history differs from this member's, or 0 if the two have not forked.
+    std::uint64_t fork_index = 0;
     Holdings holdings{};
   };
-  // Where etcd's users look first.
+  // The state of etcd's default client port 2379, which etcd's users try first.
   struct EtcdPort {
-    std::string open_at;  // addresses; empty: it is not open
-    std::string reason;   // why not
+    std::string open_at;  // The addresses at which the port is open, or empty if it is not open.
+    std::string reason;   // Why the port is not open.
   };
   struct Certificate {
-    std::int64_t expires_unix_s = 0;  // 0: there is none
-    std::string problem;              // why newer files are not in force
-    std::string warning{};            // a warning about the certificates in use
+    std::int64_t expires_unix_s = 0;  // The certificate's expiry time, or 0 if there is no certificate.
+    std::string problem;    // Why newer certificate files could not be loaded, or empty if there is no such problem.
+    std::string warning{};  // A warning about the certificates that are in use, or empty if there is none.
   };
   struct Security {
     PeerTls peer_tls = PeerTls::unreported;
     Certificate of_members;
-    std::string without_tls;       // members that have not shown their credentials to this one
-    std::string distrust;          // the peer that a dial has failed at a moment ago, and why
-    std::int64_t held_open_s = 0;  // how long the cluster does not close by itself
+    std::string without_tls;  // The members that have not yet presented their TLS credentials to this member.
+    // The address of a peer with which authentication has recently failed, followed by the cause.
+    std::string distrust;
+    // The number of seconds for which the cluster stays open to plain-text peers before it may close to them
+    // automatically.
+    std::int64_t held_open_s = 0;
     bool has_auth = false;
-    bool shares_authority = false;  // of clients and members, and no option names the members' certificates
+    // True if the certificates of clients and members come from the same authority, and no option restricts which
+    // certificates count as a member's.
+    bool shares_authority = false;
   };
   struct Listener {
     std::string address;
     std::string admits;
-    bool bypasses_certificates = false;  // clients with TLS need one, and plain text is served too
+    // True if the listener requires a certificate from TLS clients but also serves plain text, which needs none.
+    bool bypasses_certificates = false;
   };
   struct Clients {
-    bool is_crowded = false;     // large clients are refused, or will be soon
-    std::string largest;         // the client that holds most, and what for
-    std::string evicted;         // the last client that was cut off for standing still; empty: none lately
-    bool was_dismissed = false;  // not for that, but because the index needed its memory
+    // True if the memory for clients is so full that clients that use much of it are refused, or soon will be.
+    bool is_crowded = false;
+    std::string largest;  // A description of the client that holds the most memory, and of what it holds it for.
+    // The last client that was cut off to free memory, usually because it had stopped reading. It is empty if none was
+    // cut off recently.
+    std::string evicted;
+    // True if the client in `evicted` was cut off because the key index needed its memory, and not because it had
+    // stopped reading.
+    bool was_dismissed = false;
   };
   struct Quotas {
-    std::size_t near = 0;     // of the limits by prefix, those that are used to 80 % or more
-    std::size_t reached = 0;  // of these, those that refuse writes
+    std::size_t near = 0;  // The number of prefix quotas that are at least 80 % used.
+    // The number of prefix quotas that are used up and refuse writes. They are also counted in `near`.
+    std::size_t reached = 0;
   };
   struct CatchUp {
-    std::vector<std::string> outrun_members;  // to which this leader has to send one snapshot after another
-    bool is_outrun = false;                   // this member has installed several snapshots, and has not caught up yet
+    // The members to which this leader has to send one snapshot after another, because they cannot catch up with the
+    // log.
+    std::vector<std::string> outrun_members;
+    bool is_outrun = false;  // True if this member has installed several snapshots and has still not caught up.
   };
   struct Config {
-    std::string path;     // of the options file; empty: there is none
-    std::string problem;  // why the next start would fail with it
-    // options to which the file gives another value than the one in force
+    std::string path;     // The path of the options file, or empty if there is none.
+    std::string problem;  // Why the next start would fail with the current options file, or empty if the file is valid.
+    // The options whose value in the file differs from the value in effect, and that need a restart to change.
     std::vector<std::string> waiting_for_restart;
   };
   struct Damage {
     repair::Report own;
     std::vector<repair::MemberReport> others;
-    std::uint64_t scrub_interval_ms = 0;  // 0: not known
+    std::uint64_t scrub_interval_ms = 0;  // The configured interval between scrubs, or 0 if it is unknown.
     bool is_scrub_off = false;
   };
   std::string name;
   std::string address;
   MemberRole role = MemberRole::unreported;
-  std::string stateful_set;  // that this member's pod is of, by its name; empty: its name has no ordinal
+  // The StatefulSet that this member's pod belongs to, as derived from the member's name. It is empty if the name has
+  // no ordinal.
+  std::string stateful_set;
   std::optional<std::uint32_t> ordinal;
   HealthInput health;
   base::Symptom symptom = base::Symptom::none;
@@ -169,16 +215,20 @@ struct DoctorInput {
   StandbyReport standby;
   History history;
   EtcdPort etcd_port;
-  Certificate certificate;  // that clients see
+  Certificate certificate;  // The certificate that this member presents to clients.
   Security security;
   std::vector<Listener> listeners;
   Holdings holdings;
-  std::int64_t backup_verified_unix_s = 0;  // the newest that any member was told; 0: none was
-  std::int64_t unix_s = 0;                  // now
-  std::vector<Peer> peers;                  // the other members of the configuration
-  std::vector<VoterPlace> voters;           // of the configuration, this member included
-  std::uint64_t members_wanted = 0;  // how many members there should be, as the request states; 0: any number is fine
-  std::uint64_t max_voters = 7;      // of the options: further members have no vote
+  // The latest time at which a continuous backup was verified, as reported to any member. It is 0 if no member has had
+  // such a report.
+  std::int64_t backup_verified_unix_s = 0;
+  std::int64_t unix_s = 0;  // The current time.
+  std::vector<Peer> peers;  // The other members of the Raft configuration.
+  // The zone and machine of each voter in the Raft configuration, including this member.
+  std::vector<VoterPlace> voters;
+  // The number of members that the `doctor` request expects, or 0 if any number is fine.
+  std::uint64_t members_wanted = 0;
+  std::uint64_t max_voters = 7;  // The option max_voters. Members beyond this number have no vote.
 };
 
 enum class Severity : std::uint8_t { ok, warning, problem };
@@ -186,14 +236,14 @@ enum class Severity : std::uint8_t { ok, warning, problem };
 
 struct Finding {
   Severity severity = Severity::ok;
-  std::string about;  // one word: "bootstrap", "discovery", "disk", ...
+  std::string about;  // The topic of the finding in one word, such as "bootstrap", "discovery" or "disk".
   std::string text;
-  std::string next_step;  // empty: there is nothing to do
-  bool can_wait = false;  // the service goes on as it is
+  std::string next_step;  // What the operator should do, or empty if there is nothing to do.
+  bool can_wait = false;  // True if the finding is not urgent, because the service keeps working without a fix.
 };
 
-// In the order in which they should be dealt with: what stops the service now, what will stop it, what can wait,
-// what is well. Never empty.
+// Returns the findings in the order in which the operator should deal with them: problems that stop the service now,
+// warnings of what will stop it, warnings that can wait, and finally what is fine. The result is never empty.
 [[nodiscard]] std::vector<Finding> diagnose(const DoctorInput& input);
 
 struct Diagnosis {
@@ -204,7 +254,7 @@ struct Diagnosis {
 };
 class Fields;
 void fields(Fields& io, Diagnosis& diagnosis);
-// A Diagnosis and a newline.
+// Encodes the findings as a Diagnosis in JSON, followed by a newline.
 [[nodiscard]] std::string encode_doctor(const DoctorInput& input, std::span<const Finding> findings);
 
 }  // namespace whitewater::status

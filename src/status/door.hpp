@@ -1,5 +1,7 @@
-// What a member tells a command about its Unix socket (net/http/local_door.hpp), for both sides. Anybody may ask: the id is
-// in the metrics too, and the probes tell whether there is a leader. Pure.
+// The information that a member gives to command-line clients about its local Unix socket, which the code calls the
+// door (net/http/local_door.hpp). Both the member and the client use this file. The request needs no authentication,
+// because the metrics already expose the member's id, and the probes already show whether there is a leader. The
+// functions do no I/O.
 #pragma once
 
 #include <optional>
@@ -11,14 +13,15 @@
 namespace whitewater::status {
 
 inline constexpr std::string_view door_path = "/whitewater/door";
-// etcd's Status as a page, because the socket does not serve etcd's API.
+// This path serves etcd's Status response as an HTTP page, because the local Unix socket does not serve etcd's API.
 inline constexpr std::string_view status_path = "/whitewater/status";
 
 struct Door {
-  base::NodeId member;  // names the socket
+  base::NodeId member;  // The member's id, from which the name of its Unix socket is derived.
   bool takes_logins = false;
-  // Told at the socket alone. The socket has no TLS, so a caller that is known by its certificate drains over the
-  // network, and proves by this that it is beside the member.
+  // A secret that the member reveals only over its Unix socket. The socket has no TLS, so a client that authenticates
+  // with a certificate has to send its drain request over the network. The client includes this secret to prove that it
+  // runs on the member's machine.
   std::string pass{};
 };
 

@@ -1,8 +1,8 @@
-// Fields: the one JSON writer and reader for reports. A report lists its fields once, in a function `fields(Fields&, Report&)`
-// of its own namespace or of this one, and that list serves both directions.
+// Fields writes and reads the JSON of all reports. A report type lists its fields once, in a function `fields(Fields&,
+// Report&)` in its own namespace or in this one. That function is used for both writing and reading.
 //
-// The writer may be of another version. So the reader ignores unknown keys, and leaves a field as it is when its key is
-// missing or has a value of another type. Pure, any thread.
+// The JSON may come from another version of the program. The reader therefore ignores unknown keys, and leaves a field
+// unchanged if its key is missing or its value has another type. The class does no I/O and may be used on any thread.
 #pragma once
 
 #include <algorithm>
@@ -18,8 +18,9 @@ namespace whitewater::status {
 
 class Fields {
  public:
-  // A string, a bool, a number, a report, a list of those, or a function of Fields& for a nested object. An optional without
-  // a value is left out. A constant is only written. False: the reader has found no value of this type.
+  // Writes or reads the field `name`. `value` may be a string, a bool, a number, a report, a list of these, or a
+  // function that takes Fields& and describes a nested object. An empty optional is not written, and a const value is
+  // never read. Returns false if the reader finds no value of the right type.
   template <class T>
   bool operator()(std::string_view name, T&& value) {  // NOLINT(cppcoreguidelines-missing-std-forward): never moved
     if (out_ == nullptr) return in_->contains(name) && read(in_->at(name), value);
@@ -30,12 +31,13 @@ class Fields {
     }
     return true;
   }
-  // Left out while it is `absent`.
+  // Writes or reads the field `name`, but omits it from the output if `value` equals `absent`.
   template <class T>
   void sparse(std::string_view name, T& value, const T& absent = T()) {
     if (is_reading() || value != absent) (*this)(name, value);
   }
-  // An enumerator, by its position in `names`. False for an unknown name, which reads as `unknown`.
+  // Writes or reads an enumerator as its name in `names`, which is indexed by enumerator value. If the reader finds a
+  // name that is not listed, it sets `value` to `unknown` and returns false.
   template <class Enum>
   bool choice(std::string_view name, Enum& value, std::span<const std::string_view> names, Enum unknown = Enum()) {
     const auto position = static_cast<std::size_t>(value);
@@ -46,14 +48,15 @@ class Fields {
     value = found != names.end() ? static_cast<Enum>(found - names.begin()) : unknown;
     return found != names.end();
   }
-  // 16 hexadecimal digits.
+  // Writes or reads an id as a string of 16 hexadecimal digits.
   bool id(std::string_view name, std::uint64_t& value);
-  // In base64; left out while empty.
+  // Writes or reads binary data as base64. An empty value is omitted from the output.
   void bytes(std::string_view name, std::string& value);
-  // `json` is an encoded value, of which only an object is read; left out while empty.
+  // Writes `json`, which is already encoded, as the value of `name`, or omits the field if `json` is empty. The reader
+  // fills `json` only if the value is an object.
   void raw(std::string_view name, std::string& json);
   void raw(std::string_view name, std::string&& json) { raw(name, json); }
-  // Unless it holds, the reader refuses the whole object.
+  // Makes the reader reject the whole object if `holds` is false.
   void require(bool holds) { is_valid_ &= holds; }
   [[nodiscard]] bool is_reading() const { return out_ == nullptr; }
 
@@ -70,12 +73,14 @@ class Fields {
       for (const auto& item : value) write(out, item);
       out.end_array();
     } else {
-      Fields(&out.begin_object(), nullptr).visit(const_cast<T&>(value));  // only the reader changes a field
+      // The const_cast is safe, because a Fields object that writes JSON never modifies `value`.
+      Fields(&out.begin_object(), nullptr).visit(const_cast<T&>(value));
       out.end_object();
     }
   }
 
-  // False also if a list has an item of another type. That item is left out.
+  // Reads the JSON value `in` into `value`, and returns false if it has the wrong type. If an item of a list has the
+  // wrong type, that item is skipped and the result is also false.
   template <class T>
   static bool read(const boost::json::value& in, T& value) {
     if constexpr (std::is_const_v<T> || std::ranges::borrowed_range<T>) {
@@ -129,7 +134,7 @@ template <class T>
   return text;
 }
 
-// Nothing for a text that is no such report.
+// Parses `text` as a report of type T. Returns nullopt if it is not valid JSON for that type.
 template <class T>
 [[nodiscard]] std::optional<T> from_json(std::string_view text) {
   boost::system::error_code error;

@@ -21,8 +21,8 @@ namespace {
 using Text = std::string;
 using CheckFunction = Text (*)(const HealthInput&);
 constexpr std::size_t obstacles_per_check_max = 7;
-// A check of readiness has no function. It reports the first of its obstacles that applies, so that the probes cannot
-// report a state which availability.hpp does not know.
+// One named check of a probe. A readiness check has no `function`, and instead reports the first of its `obstacles`
+// that applies. This ensures that the readiness probe reports only states that availability.hpp defines.
 struct Check {
   std::string_view name;
   CheckFunction function = nullptr;
@@ -48,8 +48,8 @@ Text late_write(const HealthInput& in, std::int64_t limit_ms) {
   return "a log write has not returned for " + std::to_string(in.disk_stalled_ms) + " ms";
 }
 
-// A leader with a stalled disk is not restarted: it hands over and steps down by its own watchdog, and killing it first
-// would cost the cluster the hand-over.
+// Fails the liveness probe of a follower whose log write hangs. A leader is exempt, because its own watchdog makes it
+// transfer the leadership and step down, and killing it first would prevent that transfer.
 Text check_disk_watchdog(const HealthInput& in) { return in.is_leader ? Text() : late_write(in, disk_stall_ms_max); }
 
 Text check_fatal(const HealthInput& in) { return in.fatal; }
@@ -76,8 +76,8 @@ Text check_started(const HealthInput& in) {
   return in.phase >= StartupPhase::waiting_for_peers ? Text() : starting(in);
 }
 
-// Not part of readiness: the log fills on all members at about the same time, and without ready members reads would end
-// with the writes.
+// Reports a lack of space for writes. This check is not part of readiness, because all members run out of space at
+// about the same time. With no ready member left, clients could not even read.
 Text check_space(const HealthInput& in) {
   return in.space_step.empty() ? in.space_error : in.space_error + ". Next: " + in.space_step;
 }
@@ -87,7 +87,7 @@ Text check_proof(const HealthInput& in) { return in.proof_error ? *in.proof_erro
 constexpr std::array livez_checks{Check{"serializable_read", check_store_error}, Check{"event_loop", check_event_loop},
                                   Check{"disk_watchdog", check_disk_watchdog}, Check{"fatal", check_fatal}};
 constexpr std::array startupz_checks{Check{"started", check_started}, Check{"fatal", check_fatal}};
-// etcd's names for what etcd checks too.
+// The checks that etcd also has use etcd's names.
 constexpr Check data_corruption_check{
     "data_corruption", nullptr, {Obstacle::damage_reported, Obstacle::disputed, Obstacle::read_only, Obstacle::fenced}};
 constexpr Check serializable_read_check{
@@ -104,7 +104,7 @@ constexpr Check initial_check{"initial_check", nullptr, {Obstacle::unchecked}};
 constexpr Check disk_check{"disk", nullptr, {Obstacle::disk_stalled}};
 constexpr Check not_draining_check{"not_draining", nullptr, {Obstacle::draining}};
 
-// In etcd's order.
+// The checks of /readyz. Those that etcd also has come in etcd's order.
 constexpr std::array readyz_checks{
     data_corruption_check, serializable_read_check, non_learner_check, serving_check, member_check,
     leader_check,          applied_check,           initial_check,     disk_check,    not_draining_check};
@@ -124,8 +124,9 @@ constexpr std::array healthz_checks{Check{"started", check_started},
                                     disk_check,
                                     Check{"space", check_space},
                                     not_draining_check};
-// Runs only by name or with ?mode=write. As part of the kubelet's probe it would make every pod unready when the quorum
-// is lost, and the Service would have no members left.
+// These two checks need a quorum, so they run only on request: by sub-path or with ?mode=write. As part of the
+// kubelet's probe, they would make every pod unready when the quorum is lost, and the Service would have no endpoints
+// left.
 constexpr Check linearizable_check{"linearizable_read", check_proof};
 constexpr Check commit_check{"commit", check_proof};
 
@@ -168,7 +169,8 @@ api::HttpAnswer unknown_check() {
 
 void apply_query(Probe& probe, std::string_view query) {
   for (const auto& [name, value] : api::parse_query(query)) {
-    if (name == "verbose") probe.is_verbose = true;  // whatever its value, as in etcd
+    // As in etcd, the value of the parameter `verbose` is ignored.
+    if (name == "verbose") probe.is_verbose = true;
     if (name == "exclude") probe.excluded.push_back(value);
     if (name == "serializable" && value == "true") probe.is_serializable = probe.kind == ProbeKind::health;
     if (name == "mode" && value == "write" && probe.kind == ProbeKind::readyz) probe.need = ProbeNeed::commit;
@@ -214,7 +216,7 @@ api::HttpAnswer text_answer(const std::vector<CheckResult>& results, bool is_ver
       answer.status = 503;
     }
   }
-  // A failure always lists its reasons, success only on request.
+  // A failed probe always lists its checks. A successful probe lists them only with ?verbose.
   if (answer.status == 200) {
     answer.body = is_verbose ? lines + "ok\n" : "ok\n";
   } else {
@@ -257,12 +259,13 @@ api::HttpAnswer healthz_answer(const std::vector<CheckResult>& results, const He
   return answer;
 }
 
-// Why this member takes no clients, whatever they ask; empty: it takes them.
+// Returns the reason why this member refuses all client requests, or an empty string if it serves them.
 Text refusal_of_clients(const HealthInput& input) {
   for (const Check* check : {&serializable_read_check, &serving_check, &not_draining_check}) {
     if (Text error = check->run(input); !error.empty()) return error;
   }
-  // The checks above leave out what a member cannot know before it has caught up.
+  // The checks above report nothing about auth or a loading standby until the member has caught up. Ask ServingState
+  // directly to cover that time.
   switch (input.serving.obstacle_to(calls::keys | Obstacle::enabling_auth)) {
     case Obstacle::none:
       return {};
@@ -275,7 +278,8 @@ Text refusal_of_clients(const HealthInput& input) {
   }
 }
 
-// etcd's order: alarms, then the leader, then the read.
+// Returns the reason why /health fails, or an empty string if it passes. Like etcd, it checks the alarms first, then
+// the leader, and then the read.
 Text health_reason(const Probe& probe, const HealthInput& input) {
   if (!input.space_error.empty() && !contains(probe.excluded, "NOSPACE")) return "ALARM NOSPACE";
   if (!data_corruption_check.run(input).empty() && !contains(probe.excluded, "CORRUPT")) return "ALARM CORRUPT";
@@ -299,7 +303,8 @@ api::HttpAnswer health_answer(const Probe& probe, const HealthInput& input) {
 
 }  // namespace
 
-// A store that has not caught up cannot tell whether auth is on, or whether its cluster is a standby.
+// Obstacles that concern auth or a standby are reported only after the member has caught up. Until then, its store
+// cannot tell whether auth is on or whether the cluster is a standby.
 std::string report_of(Obstacle obstacle, const HealthInput& in) {
   const ServingState& state = in.serving;
   const auto when = [](bool applies, std::string_view text) { return applies ? Text(text) : Text(); };
@@ -347,7 +352,8 @@ std::string report_of(Obstacle obstacle, const HealthInput& in) {
       return in.overload;
     case Obstacle::draining:
       return when(in.is_draining, "draining");
-    case Obstacle::standby:  // A standby is ready: it serves reads, and forwards writes.
+    // Being a standby does not make a member unready, because a standby serves reads and forwards writes.
+    case Obstacle::standby:
     case Obstacle::none:
       break;
   }
@@ -387,7 +393,8 @@ std::optional<std::variant<Probe, api::HttpAnswer>> parse_probe(std::string_view
     if (!rest.starts_with(row.path)) continue;
     rest.remove_prefix(row.path.size());
     if (!rest.empty() && !rest.starts_with('/')) continue;
-    if (api::clean_path(parsed->raw_path) != parsed->raw_path) return std::nullopt;  // to be redirected
+    // A path that is not in canonical form is left to the API's router, which redirects it.
+    if (api::clean_path(parsed->raw_path) != parsed->raw_path) return std::nullopt;
     Probe probe;
     probe.kind = row.kind;
     if (!rest.empty()) {

@@ -1,7 +1,9 @@
-// Probes: /health as etcd has it, /livez, /readyz, /startupz, /healthz (etcd's v3 API) and /.
-// parse_probe reads the request and says what the server must do first (ProbeNeed); answer_probe turns a HealthInput, a
-// snapshot of the member's state, into the answer. Pure: no clock, no I/O, any thread. Liveness never looks past this
-// process, readiness never needs a quorum round unless it was asked for one.
+// The HTTP health probes: etcd's /health, and /livez, /readyz, /startupz, /healthz (see etcd's v3 API) and /.
+//
+// parse_probe() parses the request and returns what the server must do before it can respond (ProbeNeed).
+// answer_probe() builds the response from a HealthInput, which is a snapshot of the member's state. Liveness depends
+// only on this process. Readiness needs a round trip to a quorum only if the request asks for one. The functions use no
+// clock and no I/O, and may run on any thread.
 #pragma once
 
 #include <cstdint>
@@ -16,9 +18,12 @@
 
 namespace whitewater::status {
 
-inline constexpr std::int64_t event_loop_gap_ms_max = 10'000;  // a loop that did not turn for longer is dead
-inline constexpr std::int64_t disk_stall_ms_max = 60'000;      // then a follower is better off restarted
-inline constexpr std::int64_t applied_lag_ms_max = 5'000;      // a member that is further behind is not ready
+// The liveness probe fails if the event loop has not run for longer than this.
+inline constexpr std::int64_t event_loop_gap_ms_max = 10'000;
+// A follower's liveness probe fails if a log write hangs for longer than this, so that the follower is restarted.
+inline constexpr std::int64_t disk_stall_ms_max = 60'000;
+// A member is not ready if a committed entry has been waiting to be applied for longer than this.
+inline constexpr std::int64_t applied_lag_ms_max = 5'000;
 inline constexpr std::string_view waits_for_auth_text = "authentication is being enabled";
 inline constexpr std::string_view standby_loading_text =
     "this standby has not loaded its source yet; see `whitewater standby status`";
@@ -27,94 +32,117 @@ inline constexpr std::string_view diverged_text =
     "this member holds another history than the other members, and takes no clients";
 
 enum class StartupPhase : std::uint8_t {
-  reading_metadata,  // the data directory's identity
-  replaying_log,     // may take minutes; phase_text reports the progress
+  reading_metadata,  // The member reads its identity from the data directory.
+  replaying_log,  // The member replays its log, which may take minutes. HealthInput::phase_text reports the progress.
   opening_store,
   binding_listener,
-  waiting_for_peers,  // in bootstrap or joining: started, as far as the kubelet is concerned
+  // The member is bootstrapping or joining a cluster. The kubelet's startup probe passes from this phase on.
+  waiting_for_peers,
   serving,
 };
 
 enum class Standing : std::uint8_t {
-  none,  // not (yet, or any more) part of a configuration
+  none,  // The member is not in the Raft configuration: it has not been added yet, or it has been removed.
   learner,
   voter,
 };
 
 struct HealthInput {
   StartupPhase phase = StartupPhase::reading_metadata;
-  std::string phase_text;  // progress in words, for people; empty when there is nothing to say
+  // A human-readable description of the progress of `phase`, or empty if there is nothing to report.
+  std::string phase_text;
   Standing member = Standing::none;
-  bool is_learner_by_intent = false;  // configured to stay a learner: ready as one
+  // True if the member is meant to stay a learner. It then counts as ready without being promoted.
+  bool is_learner_by_intent = false;
   bool is_leader = false;
   bool is_leader_known = false;
   bool is_draining = false;
   ServingState serving;
-  std::int64_t applied_lag_ms = 0;  // age of the oldest entry that is known to be committed and is not applied
-  std::uint64_t applied_index = 0;  // for the text
+  std::int64_t applied_lag_ms = 0;  // The age of the oldest entry that is known to be committed but is not applied yet.
+  // The applied and committed indexes are used only in the message that the member is catching up.
+  std::uint64_t applied_index = 0;
   std::uint64_t committed_index = 0;
-  std::int64_t event_loop_gap_ms = 0;  // since the loop's previous turn, measured before this probe woke it
-  std::int64_t disk_stalled_ms = 0;    // age of the oldest log write that has not returned; 0: none is late
+  // The time since the event loop's previous iteration, measured before this probe woke the loop.
+  std::int64_t event_loop_gap_ms = 0;
+  // The age of the oldest log write that has not completed, or 0 if no write is late.
+  std::int64_t disk_stalled_ms = 0;
   std::int64_t disk_stall_limit_ms = 5'000;
-  std::string outranked;  // why serving.is_outranked
-  std::string staleness;  // why serving.is_stale; it names no key
-  std::string overload;   // why not even a small request of a new client is served; empty: it is
-  // Why there is no room for writes. They are refused while reads go on (etcd's alarm NOSPACE). Empty: there is room.
+  // Why another cluster takes precedence over this one. It is set if `serving.is_outranked` is true.
+  std::string outranked;
+  // Why this standby has no current data. It is set if `serving.is_stale` is true, and never contains a key.
+  std::string staleness;
+  // Why the member is too overloaded to serve even a small request of a new client, or empty if it is not overloaded.
+  std::string overload;
+  // Why there is no room for writes, or empty if there is room. While it is set, the member refuses writes but still
+  // serves reads, as under etcd's NOSPACE alarm.
   std::string space_error;
-  std::string space_step;   // what cures it
-  std::string fatal;        // the error that will end this process at its next write; empty: none
-  std::string store_error;  // a local read fails for another cause than damage; empty: it works
-  // What is damaged and where (etcd's alarm CORRUPT); empty: nothing. Everybody may read it, so it names no key. Damage
-  // never fails liveness: a restart would only interrupt the repair.
+  std::string space_step;  // What the operator should do about `space_error`.
+  std::string fatal;       // An error that will make this process exit at its next write, or empty if there is none.
+  // The error of a local read that has failed for a reason other than damaged data, or empty if reads work.
+  std::string store_error;
+  // A description of what is damaged and where, or empty if nothing is damaged. It corresponds to etcd's CORRUPT alarm.
+  // Anyone may read it, so it never contains a key. Damage never fails the liveness probe, because a restart would only
+  // interrupt the repair.
   std::string damage;
-  bool awaits_initial_check = false;  // the option of that name is set, and the first comparison has not ended
-  // The outcome of what ProbeNeed asked for; not set: it was not done. Empty text: it worked.
+  // True if the option initial_check is set, and the first comparison of this member's store with its peers' has not
+  // finished.
+  bool awaits_initial_check = false;
+  // The outcome of the read or write that the probe's ProbeNeed asked for. It is an empty string on success, the error
+  // text on failure, and nullopt if the operation was not run.
   std::optional<std::string> proof_error;
 };
 
-// What the server does before answer_probe; it puts the outcome in proof_error, as text of etcd's error.
+// The operation that the server must run before it calls answer_probe(). The server stores the outcome in
+// HealthInput::proof_error, as the text of etcd's error.
 enum class ProbeNeed : std::uint8_t {
   nothing,
-  linearizable_read,  // one ReadIndex round, as for a range with limit 1
-  commit,             // a command that changes nothing, through the log: a delete of a key that cannot exist
+  linearizable_read,  // The server runs one ReadIndex round, as it would for a range request with limit 1.
+  commit,             // The server commits a no-op through the log: a delete of a key that cannot exist.
 };
 
-// `root` is "/", which load balancers ask unless another path is configured. It answers as readiness does, in words for
-// people who open it.
+// The probe endpoints. `root` is the path "/", which load balancers request by default. It runs the readiness checks,
+// and words its response for a person who opens it in a browser.
 enum class ProbeKind : std::uint8_t { health, livez, readyz, startupz, healthz, root };
 
 struct Probe {
   ProbeKind kind = ProbeKind::livez;
-  ProbeNeed need = ProbeNeed::nothing;  // not for /livez, /startupz and /readyz without ?mode=write
+  // The operation that the server must run for this probe. /livez and /startupz need none, and neither does /readyz
+  // without ?mode=write.
+  ProbeNeed need = ProbeNeed::nothing;
   bool is_verbose = false;
-  bool is_serializable = false;       // /health only: no leader needed, local read
-  std::string only;                   // the check of a sub-path such as /readyz/disk; empty: all
-  std::vector<std::string> excluded;  // checks, for /health alarms
+  // True for /health?serializable=true, which needs no leader and checks only local reads.
+  bool is_serializable = false;
+  std::string only;  // The single check that a sub-path such as /readyz/disk selects, or empty to run all checks.
+  // The names of the checks to skip. For /health, they are the names of the alarms to ignore.
+  std::vector<std::string> excluded;
 };
 
-// Takes GET and HEAD, and OPTIONS of "/". Empty: the path is not a probe's, or OPTIONS of another path; parse_call
-// answers both. An HttpAnswer: 404 for an unknown sub-path, or 405.
+// Parses a probe request. It accepts GET and HEAD, and OPTIONS for "/" only. Returns nullopt if the path is not a
+// probe's, or for OPTIONS on any other path; the caller then routes the request to the API. Returns an HttpAnswer with
+// 404 for an unknown sub-path, or with 405 for a wrong method.
 [[nodiscard]] std::optional<std::variant<Probe, api::HttpAnswer>> parse_probe(std::string_view method,
                                                                               std::string_view target);
 [[nodiscard]] api::HttpAnswer answer_probe(const Probe& probe, const HealthInput& input);
 
 struct CheckResult {
   std::string_view name;
-  std::string error;                   // Empty if the check has passed.
-  Obstacle obstacle = Obstacle::none;  // Why a check of readiness has failed.
+  std::string error;                   // Why the check failed, or empty if it passed.
+  Obstacle obstacle = Obstacle::none;  // The obstacle that made a readiness check fail.
 };
-// The checks behind a probe in the order of its output; without exclusions. For log lines ("why not ready") and
-// metrics.
+// Runs all checks of a probe, with none excluded, and returns their results in the order of the probe's output. Log
+// messages about why the member is not ready, and metrics, are built from the results.
 [[nodiscard]] std::vector<CheckResult> run_checks(ProbeKind kind, const HealthInput& input);
-// What the probes say about this obstacle; empty if it does not apply.
+// Returns the message that the probes show for `obstacle`, or an empty string if the obstacle does not apply.
 [[nodiscard]] std::string report_of(Obstacle obstacle, const HealthInput& input);
-// The member takes no clients for a reason that etcd has no alarm for.
+// Returns true if the member turns down clients for a reason that etcd has no alarm for: it is draining or overloaded,
+// another cluster takes precedence, or its log has forked.
 [[nodiscard]] bool sends_clients_away(const HealthInput& input);
-// A member that has not caught up cannot tell whether its cluster is a standby.
+// Returns true if this member is known to be a standby that is still loading data from its source cluster. A member
+// cannot know whether its cluster is a standby until it has caught up.
 [[nodiscard]] inline bool is_known_to_load(const HealthInput& in) {
   return in.serving.is_loading && in.serving.has_caught_up;
 }
-// Whether /readyz passes.
+// Returns true if /readyz would pass.
 [[nodiscard]] bool is_ready(const HealthInput& input);
 
 [[nodiscard]] std::string_view describe(StartupPhase phase);

@@ -7,7 +7,8 @@ namespace {
 
 constexpr std::size_t voters_to_survive_a_loss = 3;
 
-// For example "ww-2 holds 40 committed entries from there on, and has 60 keys at revision 61".
+// Describes a member's data after the point where the logs forked, for example "ww-2 holds 40 committed entries from
+// there on, and has 60 keys at revision 61".
 std::string describe_holdings(const std::string& name, const DoctorInput::Holdings& holdings,
                               std::uint64_t fork_index) {
   if (holdings.revision == 0) return name + " does not say what it holds";
@@ -37,7 +38,7 @@ bool is_being_replaced(const DoctorInput& input, const DoctorInput::Peer& peer) 
 
 std::vector<std::string> lasting_peer_names(const DoctorInput& input) {
   std::vector<std::string> names;
-  std::vector<const DoctorInput::Peer*> counted;  // the unreachable members that are included in the result
+  std::vector<const DoctorInput::Peer*> counted;  // The unreachable members that are already included in `names`.
   for (const DoctorInput::Peer& peer : input.peers) {
     if (peer.is_reachable) {
       names.push_back(peer.name);

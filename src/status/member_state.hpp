@@ -1,5 +1,5 @@
 // The role of a member and the state of its peer TLS, as members report them to each other and to `whitewater members`.
-// The names are part of the JSON of GET /whitewater/members. Pure, any thread.
+// The names are part of the JSON of GET /whitewater/members. The code does no I/O and may run on any thread.
 #pragma once
 
 #include <array>
@@ -17,7 +17,7 @@ enum class MemberRole : std::uint8_t {
   learner,
   joining,
   damaged,      // The member's data is damaged, and it waits for a repair before it starts its replica.
-  unreachable,  // The member that wrote the table got no answer from this one.
+  unreachable,  // The member did not respond to the member that built the table of members.
   unknown,      // A later version has reported a role that this version does not know.
 };
 inline constexpr std::array<std::string_view, 10> member_role_names{

@@ -26,7 +26,8 @@ void sample_fields(Fields& io, const std::deque<Sample>& samples, base::Instant 
   io("stages", [&](Fields& stages) {
     for (std::size_t i = 0; i < stage_count; ++i) stages(describe(static_cast<Stage>(i)), std::bind_front(latency, i));
   });
-  io("total", std::bind_front(latency, stage_count));  // of whole writes; it follows the stages
+  // The total latency of writes is stored in Sample::stages after the latencies of the individual stages.
+  io("total", std::bind_front(latency, stage_count));
 }
 
 std::vector<ClientLoad> by_address(const std::vector<ClientLoad>& clients) {

@@ -1,5 +1,6 @@
-// MemberStats: a member's load and resources, which it adds to its row for the cluster page. Except for the clients'
-// addresses they tell nothing that /metrics does not. Filled by the server; pure, any thread.
+// MemberStats describes a member's load and resource usage. The member adds it to its row in the table of members, for
+// the cluster's web page. Apart from the clients' addresses, it reveals nothing that /metrics does not. The server
+// fills it in. The code does no I/O and may run on any thread.
 #pragma once
 
 #include <cstdint>
@@ -23,24 +24,30 @@ struct MemoryShare {
 
 struct MemberStats {
   std::uint64_t resident_bytes = 0;
-  std::uint64_t memory_bytes = 0;  // that the process may use; 0: not known
-  bool has_memory_limit = false;   // otherwise that is all memory of the machine
+  std::uint64_t memory_bytes = 0;  // The memory that the process may use, or 0 if it is unknown.
+  // True if `memory_bytes` is a limit on the process, and false if it is all of the machine's memory.
+  bool has_memory_limit = false;
   std::vector<MemoryShare> shares;
-  std::int64_t revision = 0;  // 0: this member has no cluster
+  std::int64_t revision = 0;  // The store's current revision, or 0 if this member has no cluster yet.
   std::uint64_t keys = 0;
-  std::int64_t backup_verified_unix_s = 0;  // as a continuous backup has last told this member; 0: never
+  // The time of the last verification that a continuous backup has reported to this member, or 0 if there was no
+  // report.
+  std::int64_t backup_verified_unix_s = 0;
   std::uint64_t volume_bytes = 0;
   std::uint64_t volume_free_bytes = 0;
-  std::uint64_t store_bytes = 0;  // as the quota counts them
-  std::uint64_t quota_bytes = 0;  // 0: none is set
+  std::uint64_t store_bytes = 0;  // The size of the store as it counts against the storage quota.
+  std::uint64_t quota_bytes = 0;  // The storage quota, or 0 if none is set.
   std::uint64_t log_segments = 0;
   std::uint64_t log_segments_max = 0;
-  std::int64_t certificate_expires_unix_s = 0;  // 0: there is none
+  // The expiry time of the certificate that clients see, or 0 if there is no certificate.
+  std::int64_t certificate_expires_unix_s = 0;
   std::int64_t peer_certificate_expires_unix_s = 0;
-  std::optional<std::vector<ClientLoad>> clients;  // nothing: the caller may not see them
+  // The busiest clients, or nullopt if the requester is not allowed to see them.
+  std::optional<std::vector<ClientLoad>> clients;
 };
 
-// One object. "samples" holds a list for each field, oldest first. Their times are ages, so no clocks need to agree.
+// Encodes the stats as one JSON object. Its key "samples" holds one list for each field of Sample, oldest first. Sample
+// times are given as ages relative to `now`, so the reader's clock does not have to agree with the member's.
 [[nodiscard]] std::string encode_stats(const MemberStats& stats, const std::deque<Sample>& samples, base::Instant now);
 
 }  // namespace whitewater::status

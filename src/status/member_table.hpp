@@ -1,5 +1,6 @@
-// The table of members behind `whitewater members`, GET /whitewater/members: rows of JSON, written by the member that is
-// asked, and read by other members and by the client commands. One list of the fields serves both. Pure, any thread.
+// The JSON table of members that GET /whitewater/members returns and `whitewater members` prints. The member that gets
+// the request writes it. Other members and the client commands read it, using the same list of fields. The functions do
+// no I/O and may run on any thread.
 #pragma once
 
 #include <cstdint>
@@ -14,19 +15,21 @@
 
 namespace whitewater::status {
 
-// Asks a member for its own row alone.
+// The HTTP target that requests only the responding member's own row of the table of members.
 inline constexpr std::string_view own_row_target = "/whitewater/members?self=1";
-// With this header field the row also has its stats. Earlier versions ignore a field, but not another target.
+// The HTTP header that asks a member to include its MemberStats in its row. It is a header because earlier versions
+// ignore an unknown header, but would not recognize a changed target.
 inline constexpr std::string_view stats_field = "whitewater-stats";
 
-// A silent member that the leader is going to remove.
+// An unresponsive member that the leader plans to remove, and the time of the planned removal.
 struct FutureRemoval {
   std::uint64_t id = 0;
   std::int64_t unix_seconds = 0;
   bool operator==(const FutureRemoval&) const = default;
 };
 
-// One line of the members' table. Numbers are JSON numbers; ids are 16 hexadecimal digits.
+// One row of the table of members. In JSON, ids are strings of 16 hexadecimal digits, and the other integers are
+// numbers.
 struct MemberRow {
   std::string name;
   std::uint64_t id = 0;
@@ -35,35 +38,51 @@ struct MemberRow {
   std::uint64_t commit_index = 0;
   std::uint64_t applied_index = 0;
   std::string address;
-  std::string log_strategy;  // uring, thread, buffered
-  std::string reactor;       // io_uring, epoll
-  std::string zone;          // where it runs; empty: not known
+  std::string log_strategy;  // How the member writes its log: "uring", "thread" or "buffered".
+  std::string reactor;       // The backend of the member's event loop: "io_uring" or "epoll".
+  std::string zone;          // The zone in which the member runs, or empty if it is unknown.
   std::string node_name;
-  std::string preferred_leader_zone;  // as this member knows it
-  std::uint64_t leader = 0;           // the leader as this member sees it; 0 prints as ""
+  // The zone in which the leader should preferably run, according to this member's options.
+  std::string preferred_leader_zone;
+  // The id of the leader as this member sees it. If there is none, it is 0 and is encoded as "".
+  std::uint64_t leader = 0;
   bool healthy = false;
-  std::string reason;                   // why it is not healthy, in words; empty when it is
-  std::int64_t unix_ms = 0;             // its clock when it made the row; 0: it was not reached
-  bool votes = false;                   // by the configuration of the member that was asked
-  std::int64_t without_vote_since = 0;  // seconds since 1970; 0: it votes, or it is not known
-  std::int64_t removed_at = 0;  // when a silent member is removed if it stays silent: seconds since 1970; 0: it is kept
-  std::optional<std::uint32_t> first_ordinal;  // of the StatefulSet, if the member that was asked may read it
-  std::vector<FutureRemoval> removals;         // as the leader plans them, in its own row
+  std::string reason;        // Why the member is not healthy, or empty if it is healthy.
+  std::int64_t unix_ms = 0;  // The member's wall clock when it built this row, or 0 if the member was unreachable.
+  bool votes = false;  // True if the member is a voter in the Raft configuration of the member that built the table.
+  // The Unix time in seconds since which the member has had no vote. It is 0 if the member votes or the time is
+  // unknown.
+  std::int64_t without_vote_since = 0;
+  // The Unix time in seconds at which the member will be removed if it stays unresponsive, or 0 if no removal is
+  // planned.
+  std::int64_t removed_at = 0;
+  // The first pod ordinal of the StatefulSet, if the member that built the table is allowed to read it.
+  std::optional<std::uint32_t> first_ordinal;
+  // The removals of unresponsive members that the leader plans. Only the leader's own row lists them.
+  std::vector<FutureRemoval> removals;
   PeerTls peer_tls = PeerTls::unreported;
-  std::string version{};  // of its executable; empty: an earlier one, which does not tell
+  // The version of the member's executable. It is empty for earlier versions, which do not report it.
+  std::string version{};
   base::Symptom symptom = base::Symptom::none;
-  // Set only while the member knows of another history: what its own store holds.
+  // The revision and the number of keys of the member's store. They are set only while the member knows that another
+  // member's log has forked from its own.
   std::int64_t revision = 0;
   std::uint64_t keys = 0;
-  std::int64_t backup_verified_unix_s = 0;  // as `whitewater backup` has last told this member; 0: it has not
-  std::string stats{};                      // MemberStats, as a JSON object; empty: not asked for, or not told
-  bool is_scaled_in = false;                // the StatefulSet has no place for it; not part of the table
-  // Its clock minus the asking member's; not part of the table.
+  // The time of the last verification that `whitewater backup` has reported to this member, or 0 if there was no
+  // report.
+  std::int64_t backup_verified_unix_s = 0;
+  // The member's MemberStats as a JSON object. It is empty if the stats were not requested or not provided.
+  std::string stats{};
+  // True if the member's ordinal is outside the StatefulSet's current range of replicas. This field is not encoded in
+  // JSON.
+  bool is_scaled_in = false;
+  // The member's clock minus the clock of the member that built the table. This field is not encoded in JSON.
   std::optional<std::int64_t> clock_offset_ms;
 };
-// A list and a newline. Every key up to "version" is always there; an ordinal that is not known is "".
+// Encodes the rows as a JSON array, followed by a newline. Every key up to "version" is always present. An unknown
+// ordinal is encoded as "".
 [[nodiscard]] std::string encode_member_table(std::span<const MemberRow> rows);
-// Nothing for a body that is no such table.
+// Parses the output of encode_member_table(). Returns nullopt if `body` is not a table of members.
 [[nodiscard]] std::optional<std::vector<MemberRow>> parse_member_table(std::string_view body);
 
 }  // namespace whitewater::status

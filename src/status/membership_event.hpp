@@ -1,4 +1,5 @@
-// One change of the members: a line of membership.jsonl, and an item of GET /whitewater/membership. Pure, any thread.
+// MembershipEvent describes one change of the cluster's membership. It is stored as a line of membership.jsonl, and
+// returned as an item of GET /whitewater/membership. The code does no I/O and may run on any thread.
 #pragma once
 
 #include "status/fields.hpp"
@@ -6,12 +7,13 @@
 namespace whitewater::status {
 
 struct MembershipEvent {
-  std::uint64_t index = 0;  // of the log entry that made it so
+  std::uint64_t index = 0;  // The index of the log entry that made the change.
   std::uint64_t term = 0;
-  std::int64_t unix_seconds = 0;  // when this member applied it
-  std::string kind;               // founded, joined, promoted, demoted, removed, address
-  std::string id;                 // of the member, 16 hexadecimal digits
-  std::string name;               // its address in the configuration
+  std::int64_t unix_seconds = 0;  // The time at which this member applied the change.
+  // The kind of change: "founded" (an initial member), "joined", "promoted", "demoted", "removed" or "address".
+  std::string kind;
+  std::string id;    // The id of the affected member, as 16 hexadecimal digits.
+  std::string name;  // The affected member's name in the Raft configuration, which is its address.
   std::string reason;
 };
 

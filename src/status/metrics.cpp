@@ -27,7 +27,7 @@ bool is_label_name(std::string_view name) {
 }
 
 void append_number(std::string& out, double value) {
-  constexpr double integer_max = 9007199254740992.0;  // 2^53: up to here a double holds every integer
+  constexpr double integer_max = 9007199254740992.0;  // A double represents every integer up to 2^53 exactly.
   std::array<char, 40> text;
   char* const end = text.data() + text.size();
   if (std::isnan(value)) {
@@ -70,7 +70,8 @@ struct Registry::Family {
 
 namespace {
 
-// {a="1",b="2"} with one more label at the end if `le` is given; nothing when there are none.
+// Appends the labels in the form {a="1",b="2"}, with the label `le` last if it is given. Appends nothing if there are
+// no labels.
 void append_labels(std::string& out, const std::vector<std::string>& names, const std::vector<std::string>& values,
                    std::optional<double> le = std::nullopt) {
   if (names.empty() && !le) return;

@@ -1,7 +1,7 @@
-// Metrics: a registry of counters, gauges and histograms with Prometheus text exposition (format 0.0.4). Owned by the
-// server, used on the replica's thread only: an increment is a plain add, without atomics
-// (docs/decisions/0006-metrics.md). Handles that the registry returns stay valid as long as it lives. Does not know any
-// metric by name: server_metrics.hpp does.
+// A registry of counters, gauges and histograms that exports them in the Prometheus text format 0.0.4. The server owns
+// it and uses it only on the replica's thread, so an increment is a plain addition without atomics
+// (docs/decisions/0006-metrics.md). References that the registry returns stay valid as long as the registry lives. The
+// individual metrics are defined in server_metrics.hpp.
 #pragma once
 
 #include <array>
@@ -27,7 +27,8 @@ class Counter {
   void add(Number amount) {
     value_ += static_cast<double>(amount);
   }
-  // For a counter whose value is kept elsewhere. If that begins again at 0, Prometheus takes it for a restart.
+  // Overwrites the value, for a counter that mirrors a total kept elsewhere. If that total starts again at 0,
+  // Prometheus treats it as a restart.
   void set(double value) { value_ = value; }
   [[nodiscard]] double value() const { return value_; }
 
@@ -44,14 +45,15 @@ class Gauge {
   double value_ = 0;
 };
 
-// Upper bounds of a histogram's buckets, ascending, without +Inf.
+// The upper bounds of a histogram's buckets in ascending order, without +Inf.
 using Buckets = std::vector<double>;
 [[nodiscard]] Buckets exponential_buckets(double start, double factor, std::size_t count);
-// 5 µs to 10 s, six to a decade: fine enough to read p50 and p99 of a stage from.
+// Returns bucket bounds from 5 µs to 10 s, six per decade. They are fine enough to estimate the p50 and p99 latency of
+// a request's stage.
 [[nodiscard]] const Buckets& latency_buckets_seconds();
 
-// Counts values in fixed buckets. record() takes a few nanoseconds: the upper bits of the value (sign-free exponent and
-// one bit of the mantissa) lead to the first bucket that can hold it, from where at most a few bounds are compared.
+// A histogram with fixed buckets. record() takes only a few nanoseconds. It uses the value's exponent and top mantissa
+// bit to look up the first bucket that could hold the value, and then compares only a few bounds from there.
 class Histogram {
  public:
   explicit Histogram(Buckets upper_bounds);
@@ -66,14 +68,20 @@ class Histogram {
   [[nodiscard]] std::uint64_t count() const;
   [[nodiscard]] double sum() const { return sum_; }
   [[nodiscard]] std::span<const double> upper_bounds() const { return upper_bounds_; }
-  [[nodiscard]] std::span<const std::uint64_t> counts() const { return counts_; }  // per bucket; the last is +Inf's
+  // Returns the number of values in each bucket. The last element is the +Inf bucket.
+  [[nodiscard]] std::span<const std::uint64_t> counts() const { return counts_; }
 
  private:
-  static constexpr std::uint64_t slot_shift = 51;                              // exponent and one mantissa bit
-  static constexpr std::uint64_t slot_lowest = std::uint64_t{1023 - 40} << 1;  // 2^-40: below a nanosecond
-  static constexpr std::size_t slot_count = 2 * 88;                            // up to 2^48
+  // Shifting a double's bits right by this amount leaves its exponent and top mantissa bit, which form its slot in the
+  // lookup table.
+  static constexpr std::uint64_t slot_shift = 51;
+  // The lowest slot in the lookup table stands for 2^-40, which as seconds is less than a nanosecond.
+  static constexpr std::uint64_t slot_lowest = std::uint64_t{1023 - 40} << 1;
+  // The lookup table has two slots for each power of two, and covers values up to 2^48.
+  static constexpr std::size_t slot_count = 2 * 88;
   static std::size_t slot_of(double value) {
-    const std::uint64_t slot = std::bit_cast<std::uint64_t>(value) >> slot_shift;  // negative and NaN: past the end
+    // For a negative value or NaN, `slot` is past the end of the table. The next line maps such values to slot 0.
+    const std::uint64_t slot = std::bit_cast<std::uint64_t>(value) >> slot_shift;
     if (slot < slot_lowest || !(value > 0)) return 0;
     return slot - slot_lowest < slot_count ? slot - slot_lowest : slot_count - 1;
   }
@@ -84,10 +92,11 @@ class Histogram {
   double sum_ = 0;
 };
 
-// Label names and values in the order in which they are printed. Values may hold any UTF-8.
+// A list of label names and values, in the order in which they are printed. Values may contain any UTF-8.
 using Labels = std::vector<std::pair<std::string, std::string>>;
-// Children of one family. Above this, all new sets of labels share one child whose values are "other", so that labels
-// from the network (client versions, peers) cannot grow memory without bound.
+// The maximum number of label sets in one metric family. Beyond it, all new label sets share one series whose label
+// values are "other". This keeps labels that come from the network, such as client versions and peers, from growing
+// memory without bound.
 inline constexpr std::size_t family_children_max = 512;
 inline constexpr std::size_t histogram_buckets_max = 200;
 
@@ -98,19 +107,20 @@ class Registry {
   Registry(const Registry&) = delete;
   Registry& operator=(const Registry&) = delete;
 
-  // The child of family `name` with these labels, made at the first call. The kind, help and label names of a family
-  // are those of its first call; a later call that disagrees, or a name or label outside Prometheus's grammar, is a bug
-  // and asserts.
+  // These functions return the metric with the given name and labels, and create it on first use. The first call for a
+  // name fixes the family's kind, help text and label names. An assertion fails if a later call disagrees, or if a name
+  // or label violates Prometheus's grammar.
   Counter& counter(std::string_view name, std::string_view help, Labels labels = {});
   Gauge& gauge(std::string_view name, std::string_view help, Labels labels = {});
   Histogram& histogram(std::string_view name, std::string_view help, const Buckets& upper_bounds, Labels labels = {});
-  // Values that are kept elsewhere, read at each scrape.
+  // These functions register a metric whose value is kept elsewhere. `read` is called at each scrape to get the value.
   void counter_callback(std::string_view name, std::string_view help, std::function<double()> read, Labels labels = {});
   void gauge_callback(std::string_view name, std::string_view help, std::function<double()> read, Labels labels = {});
-  // Runs before each exposition: for reading one snapshot and setting many gauges from it.
+  // Registers a function that runs at the start of each scrape, for example to read one snapshot and set many gauges
+  // from it.
   void on_scrape(std::function<void()> prepare);
 
-  // Families by name, children by label values.
+  // Returns all metrics in the Prometheus text format. Families are sorted by name, and their series by label values.
   [[nodiscard]] std::string expose() const;
 
  private:

@@ -1,5 +1,6 @@
-// Overview: all that the cluster page shows, as one JSON object, GET /whitewater/overview. It holds no key and no value.
-// Filled by the server; pure, any thread.
+// Overview holds the data that the cluster's web page shows. GET /whitewater/overview returns it as one JSON object,
+// which contains no keys or values of the store. The server fills it in. The code does no I/O and may run on any
+// thread.
 #pragma once
 
 #include <span>
@@ -15,17 +16,18 @@ namespace whitewater::status {
 inline constexpr std::size_t overview_events_max = 30;
 
 struct Overview {
-  std::uint64_t id = 0;            // of the member that answers
-  std::vector<MemberRow> members;  // with their stats
+  std::uint64_t id = 0;            // The id of the member that responds.
+  std::vector<MemberRow> members;  // The row of each member, including its MemberStats.
   std::vector<repair::MemberReport> reports;
   DoctorInput doctor;
-  std::vector<MembershipEvent> events;  // the newest of the membership's history, oldest first
+  std::vector<MembershipEvent> events;  // The most recent membership changes, oldest first.
 };
 
 struct Quorum {
   std::size_t voters = 0;
-  std::size_t answering = 0;  // voters
-  // How many more voters may fail. One that is not ready counts as failed: it may be behind, or about to stop.
+  std::size_t answering = 0;  // The number of voters that respond.
+  // The number of further voters that may fail without losing the majority. A voter that is not ready already counts as
+  // failed, because it may lag behind or be about to stop.
   std::size_t failure_tolerance = 0;
 };
 [[nodiscard]] Quorum quorum_of(std::span<const MemberRow> members);

@@ -11,7 +11,7 @@ struct Shared {
   std::size_t voters = 0;
 };
 
-// The place with most voters.
+// Returns the zone or machine that hosts the most voters. `place` selects which of the two is counted.
 Shared fullest(std::span<const VoterPlace> voters, std::string VoterPlace::* place) {
   std::map<std::string, std::size_t> counts;
   for (const VoterPlace& voter : voters) {

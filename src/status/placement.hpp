@@ -1,5 +1,6 @@
-// What the voters share: a zone or a machine whose loss would take the majority away. Pure, any thread. It knows only
-// what members report; a voter without a reported place shares it with no other.
+// Finds a zone or a machine that hosts so many voters that its failure would cost the cluster its majority. It relies
+// on the locations that members report, and assumes that a voter without a reported location shares it with no other
+// voter. The code does no I/O and may run on any thread.
 #pragma once
 
 #include <span>
@@ -9,12 +10,13 @@
 namespace whitewater::status {
 
 struct VoterPlace {
-  std::string zone;       // empty: not known
-  std::string node_name;  // the machine; empty: not known
+  std::string zone;       // The voter's zone, or empty if it is unknown.
+  std::string node_name;  // The voter's machine, or empty if it is unknown.
 };
 
-// A sentence for each such place; none with fewer than three voters. A zone is left out when one of its machines holds
-// all those voters.
+// Returns a warning for a machine, and one for a zone, whose failure would leave the cluster without a majority. The
+// zone is left out if its voters all run on the machine that is already reported. Returns no warnings if there are
+// fewer than three voters.
 [[nodiscard]] std::vector<std::string> placement_risks(std::span<const VoterPlace> voters);
 
 }  // namespace whitewater::status

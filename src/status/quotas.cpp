@@ -16,7 +16,8 @@ void quota_fields(Fields& io, kv::Quota& quota) {
   io("warn_only", quota.is_warn_only);
 }
 
-// A field that is misspelt or of another kind would read as no limit.
+// Returns true if `field` is a known field of a quota change and has the right type. Without this check, a misspelt or
+// mistyped limit would silently be read as no limit.
 bool is_field_of_change(const boost::json::key_value_pair& field) {
   const boost::json::value& value = field.value();
   if (field.key() == "prefix_base64") return value.is_string();

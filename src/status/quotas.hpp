@@ -1,4 +1,5 @@
-// The limits by prefix as JSON: GET /whitewater/quotas lists them, and a POST changes one. Pure, any thread.
+// The JSON encoding of the quotas on key prefixes. GET /whitewater/quotas lists the quotas, and a POST changes one. The
+// functions do no I/O and may run on any thread.
 #pragma once
 
 #include <string>
@@ -13,11 +14,12 @@ namespace whitewater::status {
 
 inline constexpr std::string_view quotas_path = "/whitewater/quotas";
 
-// The prefix is given as text, and in base64.
+// Lists the JSON fields of a quota and its usage. The prefix is written twice: as readable text and in base64.
 void fields(Fields& io, kv::QuotaUse& use);
 
 [[nodiscard]] std::string encode_quota_change(const kv::ChangeQuota& change);
-// A refusal says what is wrong.
+// Parses the JSON body of a request to change a quota. If the body is invalid, it returns a status that explains what
+// is wrong.
 [[nodiscard]] boost::system::result<kv::ChangeQuota, api::Status> parse_quota_change(std::string_view body);
 
 }  // namespace whitewater::status

@@ -21,8 +21,8 @@ namespace {
 constexpr std::uint64_t drain_timeout_ms_max = 600'000;
 constexpr std::uint64_t members_wanted_max = 64;
 
-// Reads a number from 1 to `max` out of the query into `number`, which stays as it is when the query lacks the name.
-// Returns a refusal when the value is not such a number.
+// Parses the query parameter `wanted` into `number`, which stays unchanged if the query lacks that parameter. Returns
+// an error response if the value is not a number from 1 to `max`.
 std::optional<api::HttpAnswer> read_number(std::string_view query, std::string_view wanted, std::uint64_t max,
                                            std::uint64_t& number) {
   for (const auto& [name, value] : api::parse_query(query)) {
@@ -86,10 +86,10 @@ Route standby_request(std::string_view method) {
 }  // namespace
 
 Route route(std::string_view method, std::string_view target, std::string_view whitewater_version) {
-  // HAProxy's default health check is "OPTIONS /".
+  // OPTIONS requests go to the API gateway, except for "OPTIONS /", which is HAProxy's default health check.
   const bool is_for_gateway = target.starts_with("/v3/") || (method == "OPTIONS" && target != "/");
   if (!is_for_gateway) {
-    // The server leaves the body out.
+    // HEAD is routed like GET. The HTTP server omits the body from the response.
     if (method == "HEAD") method = "GET";
     if (auto probe = parse_probe(method, target)) {
       if (auto* answer = std::get_if<api::HttpAnswer>(&*probe)) return std::move(*answer);

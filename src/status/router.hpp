@@ -1,6 +1,7 @@
-// The client port's HTTP side in one function: tells whether a request is for a method of the API, or for one of the
-// operator's pages: the probes, /version, /metrics, /ui or /whitewater/… HEAD is treated like GET. Pure, any thread. It answers
-// what needs no state; everything else comes back as a value for the services.
+// The HTTP router of the client port. route() decides whether a request is for an API method or for an operator page:
+// the probes, /version, /metrics, /ui or /whitewater/… It treats HEAD like GET. It builds the response itself if that
+// needs no member state, and otherwise returns a value that describes the request to the services. It does no I/O and
+// may run on any thread.
 #pragma once
 
 #include <string>
@@ -15,56 +16,69 @@ namespace whitewater::status {
 
 struct MetricsPage {};
 struct MemberTablePage {
-  bool is_own_row = false;  // "self=1": the other members are not asked
-  bool has_stats = false;   // of the own row; the gateway sets it by stats_field
+  // True if the query is "self=1". The member then returns only its own row, without querying the other members.
+  bool is_own_row = false;
+  // True if the member's own row should include its MemberStats. The gateway sets this if the request has the header
+  // `stats_field`.
+  bool has_stats = false;
 };
 struct MembershipPage {};
 struct OverviewPage {};
-// POST: a name and a password, for a token that opens the overview and nothing else.
+// A POST that exchanges a user name and password for a token. The token gives access only to the cluster overview.
 struct ViewerLogin {};
 struct DoctorPage {
-  std::uint64_t members_wanted = 0;  // of the query ("members=3"); 0: any number is fine
+  // The expected number of members, from a query such as "members=3", or 0 if any number is fine.
+  std::uint64_t members_wanted = 0;
 };
-// POST: the member stops being ready and hands leadership over, within the time-out of the query ("timeout_ms=5000").
+// A POST that makes the member unready and transfers its leadership. A query such as "timeout_ms=5000" limits how long
+// that may take.
 struct DrainRequest {
   std::uint64_t timeout_ms = 10'000;
-  std::string pass{};  // of the query; see door.hpp
+  // The query parameter `pass`, a secret that proves that the client runs on the member's machine (see door.hpp).
+  std::string pass{};
 };
-// Both in door.hpp.
+// DoorPage requests information about the member's local Unix socket. StatusPage requests etcd's Status as an HTTP
+// page. See door.hpp for both.
 struct DoorPage {};
 struct StatusPage {};
-// POST: members refuse plain text from each other, or accept it again.
+// A POST that makes the members refuse plain-text connections from each other (if `closes` is true), or accept them
+// again.
 struct ClosureRequest {
   bool closes = false;
 };
-// POST: the next increment of a continuous backup.
+// A POST that fetches the next batch of changes for a continuous backup.
 struct ChangesRequest {};
-// POST: a piece of restored data, at the offset of the query ("offset=1048576"). GET: api::RestoreState.
+// A request of the restore protocol. A POST uploads a piece of the restored data at the offset in the query, such as
+// "offset=1048576". A GET returns the api::RestoreState.
 struct RestoreRequest {
   bool is_piece = false;
   std::uint64_t offset = 0;
   std::uint64_t asks_founders = 0;
 };
-// POST: every member begins a scrub and a comparison. Both methods are answered with the members' reports.
+// A request for the members' damage reports. A POST (`begins` is true) first makes every member start a scrub and a
+// comparison of the stores, and a GET only returns the reports.
 struct CheckRequest {
   bool begins = false;
 };
-// Of the query: "prefix=/registry/&rows=20".
+// A request for the report of `whitewater top`. `prefix` and `rows` come from a query such as
+// "prefix=/registry/&rows=20".
 struct TopPage {
   static constexpr std::string_view path = "/whitewater/top";
   static constexpr std::uint64_t rows_max = 50;
 
   std::string prefix{};
   std::uint64_t rows = 10;
-  // The gateway sets it where it serves the API, and the service clears it for all but root.
+  // True if the report may contain key names. The gateway sets it on listeners that serve the API, and the operator
+  // service clears it unless the user is root.
   bool may_name_keys = false;
   bool operator==(const TopPage&) const = default;
 };
-// See quotas.hpp.
+// A request that lists the quotas on key prefixes (GET) or changes one (POST). See quotas.hpp.
 struct QuotaRequest {
   bool is_change = false;
 };
-// Both in standby.hpp: GET, and POST.
+// StandbyPage is the GET that returns a standby's status, and StandbyRequest is the POST that sends it a command. See
+// standby.hpp for both.
 struct StandbyPage {};
 struct StandbyRequest {};
 using Page = std::variant<Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage, DrainRequest, ClosureRequest,
@@ -72,7 +86,7 @@ using Page = std::variant<Probe, MetricsPage, MemberTablePage, DoctorPage, Membe
                           TopPage, QuotaRequest, StandbyPage, StandbyRequest>;
 using Route = std::variant<const api::Method*, Page, api::HttpAnswer>;
 
-// Whether the route leads to one of these pages.
+// Returns true if `route` holds one of the page types in `Pages`.
 template <class... Pages>
 [[nodiscard]] bool leads_to(const Route& route) {
   const Page* page = std::get_if<Page>(&route);

@@ -6,7 +6,8 @@ namespace {
 constexpr const char* certificate_subject = "certificate";
 constexpr const char* access_subject = "access";
 
-// `who` sees the certificate: "clients" or "members".
+// Adds the findings about one of this member's certificates. `who` names the side that the certificate is presented to:
+// "clients" or "members".
 void add_certificate(const std::string& who, const DoctorInput::Certificate& certificate, std::int64_t unix_s,
                      std::vector<Finding>& findings) {
   if (!certificate.problem.empty()) {
@@ -72,7 +73,7 @@ void add_security(const DoctorInput& input, std::vector<Finding>& findings) {
   add_certificate("clients", input.certificate, input.unix_s, findings);
   add_certificate("members", security.of_members, input.unix_s, findings);
   if (!security.distrust.empty()) {
-    // First: it is the cause of whatever else is said about that peer.
+    // The failed authentication is listed first, because it causes all other findings about that peer.
     const Severity severity = input.health.is_leader_known ? Severity::warning : Severity::problem;
     findings.insert(
         findings.begin(),

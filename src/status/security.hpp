@@ -1,4 +1,4 @@
-// What `doctor` says about who gets in: the TLS of clients and of members, and auth. Pure.
+// The findings of `doctor` about access control: TLS for clients, TLS between members, and auth. The code does no I/O.
 #pragma once
 
 #include <vector>

@@ -34,8 +34,8 @@ double read_pass(const ServerSnapshot& snapshot) {
   return static_cast<double>(snapshot.damage.*Pass.*Member);
 }
 
-// Like etcd, this exports some growing numbers as gauges. Dashboards' queries work with both, but a check of metric
-// types would notice a change.
+// The metrics that are read from a ServerSnapshot. Some values that only grow are exported as gauges, because etcd does
+// so. Dashboard queries would work with counters too, but a check of metric types would notice the difference.
 constexpr SnapshotRow snapshot_rows[] = {
     {"etcd_server_has_leader", "1 while this member knows a leader.", false, read_member<&ServerSnapshot::has_leader>},
     {"etcd_server_is_leader", "1 while this member leads.", false, read_member<&ServerSnapshot::is_leader>},
@@ -227,7 +227,8 @@ void add_damage_families(Registry& registry, const std::shared_ptr<ServerSnapsho
 constexpr std::string_view started_help = "Calls that have arrived at this member.";
 constexpr std::string_view handled_help = "Calls that have ended, by their code.";
 
-// etcd's buckets: its dashboards read quantiles from them.
+// Returns the bucket bounds that etcd uses for disk latencies. They must match, because etcd's dashboards compute
+// quantiles from them.
 const Buckets& disk_buckets_seconds() {
   static const Buckets buckets = exponential_buckets(0.001, 2, 14);
   return buckets;
@@ -237,7 +238,8 @@ const Buckets& round_trip_buckets_seconds() {
   return buckets;
 }
 
-constexpr base::Duration slow_apply_min = base::milliseconds(100);  // as etcd warns
+// An apply that takes longer than this counts as slow. etcd warns at the same threshold.
+constexpr base::Duration slow_apply_min = base::milliseconds(100);
 
 const Buckets& handling_buckets_seconds() {
   static const Buckets buckets{0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10};
@@ -329,7 +331,7 @@ ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::
       .gauge("whitewater_io_backend", "Constant 1; what the event loop runs on, and why.",
              {{"backend", facts.reactor}, {"reason", facts.reactor_reason}})
       .set(1);
-  // Shared with the callbacks, which the registry may run after this object is gone.
+  // The callbacks share ownership of the snapshot, because the registry may run them after this object is destroyed.
   auto snapshot = std::make_shared<ServerSnapshot>();
   registry.on_scrape([snapshot, read = std::move(read), &refused = requests_refused_] {
     const std::uint64_t before = std::exchange(*snapshot, read()).refused_beside_calls;
@@ -353,9 +355,11 @@ MethodMetrics& ServerMetrics::of(const api::Method& method) {
   made.kind = kind_of(method);
   Labels labels = labels_of(method);
   made.started = &registry_.counter("grpc_server_started_total", started_help, labels);
-  // etcd's dashboard counts open streams as started minus handled, and shows nothing while one of the two is missing.
+  // Create the counter of handled calls right away. etcd's dashboard computes open streams as started minus handled
+  // calls, and shows nothing while either series is missing.
   handled(method, api::GrpcCode::ok);
-  // etcd's alert on slow requests reads this histogram, and a wait for a lock or an election is not slowness.
+  // Streams, Lock and Campaign are left out of this histogram. etcd's alert on slow requests reads it, and waiting for
+  // a lock or an election does not mean that the server is slow.
   if (!method.gives_stream && !waits_for_turn(method)) {
     made.handling = &registry_.histogram("grpc_server_handling_seconds", "Time that the server took for a unary call.",
                                          handling_buckets_seconds(), labels);
@@ -392,7 +396,7 @@ Counter& ServerMetrics::handled(const api::Method& method, api::GrpcCode code) {
 void ServerMetrics::on_handled(const api::Method& method, api::GrpcCode code) {
   handled(method, code).add();
   if (code == api::GrpcCode::resource_exhausted) requests_refused_.add();
-  // Cancelling is the usual way to end a stream.
+  // An error on a stream does not count as a failure, because clients normally end a stream by cancelling it.
   if (code != api::GrpcCode::ok && !method.gives_stream) activity_.on_failure();
 }
 

@@ -1,4 +1,5 @@
-// What `doctor` says of sick members: this one, and those that it has heard of. Pure.
+// The findings of `doctor` about sick members, which still run but are, for example, slow or partitioned. They cover
+// this member and its peers. The code does no I/O.
 #pragma once
 
 #include <vector>

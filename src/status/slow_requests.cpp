@@ -35,7 +35,8 @@ void fields(Fields& io, SlowRequest& request) {
 }
 
 const SlowRequest::StageTime* longest_stage(const SlowRequest& request) {
-  // `commit` spans `log_write` and `replicate`, so it explains the time only where neither of them does.
+  // The stage `commit` includes `log_write` and `replicate`. Its time counts only half, so that it is chosen only if
+  // neither of those two explains the delay.
   const auto weight = [](const SlowRequest::StageTime& time) { return time.stage == "commit" ? time.us / 2 : time.us; };
   const auto longest = std::ranges::max_element(request.stages, {}, weight);
   return longest != request.stages.end() ? &*longest : nullptr;

@@ -1,4 +1,5 @@
-// The requests that took longer than `slow_request_ms`, as the log, `whitewater top` and the cluster page show them. Pure.
+// Records the requests that took longer than the option `slow_request_ms`. They are shown in the member's log output,
+// in `whitewater top` and on the cluster's web page. The code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +21,15 @@ struct SlowRequest {
   };
 
   std::string member{};
-  std::int64_t age_ms = 0;  // since it ended
+  std::int64_t age_ms = 0;  // The time since the request ended.
   std::string method{};
-  std::string key{};     // as text (base::key_text); empty if the request has none, or the viewer may not see it
-  std::string client{};  // the name of its user or its certificate; empty if it has none
+  // The request's key as printable text (base::key_text). It is empty if the request has no key or the viewer may not
+  // see it.
+  std::string key{};
+  // The client's user name, or else the name in its certificate. It is empty if the client has neither.
+  std::string client{};
   std::string address{};
-  std::string outcome{};  // gRPC's name for the code
+  std::string outcome{};  // The name of the gRPC status code with which the request ended.
   std::uint64_t request_bytes = 0;
   std::uint64_t answer_bytes = 0;
   std::int64_t total_us = 0;
@@ -35,30 +39,34 @@ struct SlowRequest {
 class Fields;
 void fields(Fields& io, SlowRequest& request);
 
-// The stage in which the request spent the most time; null if it has no stages.
+// Returns the stage in which the request spent the most time, or null if it has no stages.
 [[nodiscard]] const SlowRequest::StageTime* longest_stage(const SlowRequest& request);
-// `skipped_count` slow requests before this one got no line.
+// Builds the log message for a slow request. `skipped_count` is the number of slow requests since the previous message
+// that the rate limit kept from being logged.
 [[nodiscard]] base::LogLine to_log_line(const SlowRequest& request, std::uint64_t skipped_count);
 
-// What one member tells another.
+// Encodes and parses the JSON in which one member sends its slow requests to another.
 [[nodiscard]] std::string encode_slow_requests(const std::vector<SlowRequest>& requests);
 [[nodiscard]] std::optional<std::vector<SlowRequest>> parse_slow_requests(std::string_view json);
 
-// The latest slow requests of one member. During an overload every request is slow, so it describes only a few of them.
+// Keeps the latest slow requests of one member. During an overload every request is slow, so a rate limit lets only a
+// few of them be recorded and logged.
 class RecentSlowRequests {
  public:
   static constexpr std::size_t kept_max = 10;
   static constexpr base::Duration kept_for = base::seconds(3600);
-  // After a quiet time so many are described at once, and then one in each interval.
+  // The rate limit allows a burst of `burst_count` slow requests to be recorded, and after that one per `interval`.
   static constexpr int burst_count = 5;
   static constexpr base::Duration interval = base::seconds(1);
 
-  // Counts a slow request. If this returns true, the caller describes it and calls add().
+  // Counts a slow request. Returns true if the rate limit allows recording it, in which case the caller builds a
+  // SlowRequest and calls add().
   [[nodiscard]] bool on_slow_request(base::Instant now);
-  // Returns its line for the log.
+  // Records the slow request, and returns the message that the caller should log for it.
   [[nodiscard]] base::LogLine add(base::Instant now, SlowRequest request);
 
-  [[nodiscard]] std::vector<SlowRequest> latest(base::Instant now) const;  // the newest first
+  // Returns the recorded requests that are not older than `kept_for`, newest first.
+  [[nodiscard]] std::vector<SlowRequest> latest(base::Instant now) const;
   [[nodiscard]] std::uint64_t count() const { return count_; }
 
  private:
@@ -68,7 +76,7 @@ class RecentSlowRequests {
   };
 
   std::deque<Kept> kept_;
-  std::optional<base::Instant> limited_until_;  // when the whole burst is allowed again
+  std::optional<base::Instant> limited_until_;  // The time at which the rate limit allows a full burst again.
   std::uint64_t count_ = 0;
   std::uint64_t skipped_count_ = 0;
 };

@@ -1,4 +1,5 @@
-// Stage: the names that the metrics, the header Server-Timing and the line for a slow request share. Pure.
+// Defines the stages of a write request. The metrics, the Server-Timing header and the log message for a slow request
+// all use these names. The code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -7,15 +8,16 @@
 
 namespace whitewater::status {
 
-// The stages of one write through a member. The server takes a timestamp at each; each is a label of one histogram.
+// The stages that a write request passes on one member. The server measures the duration of each stage, and records it
+// in a histogram with the stage's name as a label.
 enum class Stage : std::uint8_t {
-  accept,     // first byte of the request to parsed
-  queue,      // parsed to handed to the core
-  log_write,  // handed to the log to durable here
-  replicate,  // sent to the first acknowledgement that completes a quorum
-  commit,     // handed to the core to committed
-  apply,      // committed to applied
-  reply,      // applied to the answer's last byte handed to the socket
+  accept,     // The time from reading the request's last byte until the request is parsed.
+  queue,      // The time from parsing until the write is proposed to Raft.
+  log_write,  // The time from the proposal until the entry is durable in this member's log.
+  replicate,  // The time from the proposal until enough followers for a quorum have acknowledged the entry.
+  commit,     // The time from the proposal until the entry is committed.
+  apply,      // The time from the commit until the entry is applied.
+  reply,      // The time from applying the entry until the response is handed over for sending.
 };
 inline constexpr std::size_t stage_count = 7;
 [[nodiscard]] std::string_view describe(Stage stage);

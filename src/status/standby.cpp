@@ -8,13 +8,14 @@
 namespace whitewater::status {
 namespace {
 
-// By the enumerators' numbers.
+// The names of StandbyOrder::Action and StandbyPhase, indexed by enumerator value.
 constexpr std::array<std::string_view, 8> action_names{"status", "forward", "stop_forwarding", "verify",
                                                        "check",  "promote", "check_force",     "force"};
 constexpr std::array<std::string_view, 12> phase_names{"none",     "following", "holding", "fenced",
                                                        "undoing",  "diverged",  "forced",  "promoted",
                                                        "starting", "loading",   "refused", "unknown"};
-// A shorter silence is an election at the source.
+// The source cluster counts as unresponsive only after this time, because a shorter silence may just be a leader
+// election there.
 constexpr std::uint64_t silence_ms_max = 3000;
 
 std::string loading_text(const StandbyReport& report) {

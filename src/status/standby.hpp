@@ -1,5 +1,6 @@
-// What an operator sees of a standby and asks of it, and its JSON. GET /whitewater/standby gives a StandbyReport. POST takes a
-// StandbyOrder, and gives a StandbyReport or a ComparedPage. Pure, any thread.
+// The status of a standby cluster, the commands that an operator can send to it, and their JSON encoding. GET
+// /whitewater/standby returns a StandbyReport. A POST takes a command (StandbyOrder), and returns a StandbyReport or a
+// ComparedPage. The functions do no I/O and may run on any thread.
 #pragma once
 
 #include <cstdint>
@@ -20,25 +21,36 @@ struct StandbyOrder {
     status,
     forward,
     stop_forwarding,
-    verify,  // one page
-    check,   // begins it, or tells how far it is
+    verify,  // Compares one page of keys with the source cluster.
+    check,   // Starts the check that precedes a promotion, or returns the progress of that check.
     promote,
     check_force,
     force,
   };
   Action action = Action::status;
-  std::uint64_t ticket = 0;        // not zero; the same for a check and its promotion
-  bool accepts_clients = false;    // that the check has found at the source
-  std::uint64_t revision = 0;      // of a comparison; zero for its first page
-  std::string key{};               // at which that page begins
-  bool accepts_limits = false;     // that are lower than the source's
-  bool only_compares = false;      // a check that looks for no client
-  bool names_keys = false;         // in a status
-  bool recalls = false;            // a status for a member, with StandbyLeader::writers and source_urls
-  bool is_source_stopped = false;  // the operator says so, for a forced promotion where no member can ask the source
+  // An id that links a promotion to the check that preceded it. Both requests must carry the same non-zero value.
+  std::uint64_t ticket = 0;
+  // True if the promotion may proceed although the check has found clients that still use the source cluster.
+  bool accepts_clients = false;
+  // The revision at which `verify` compares the keys. It is 0 in the request for the first page.
+  std::uint64_t revision = 0;
+  std::string key{};  // The key at which the page that `verify` compares begins.
+  // True if the check should pass even if the standby's limits are lower than those of the source cluster.
+  bool accepts_limits = false;
+  // True if the check only compares members and limits with the source cluster, and does not look for the source's
+  // clients.
+  bool only_compares = false;
+  bool names_keys = false;  // True if the response to `status` should include example keys in its findings.
+  // True if another member sends this `status` request. The response then includes StandbyLeader::writers and
+  // source_urls, which that member keeps for a future leader.
+  bool recalls = false;
+  // True if the operator asserts that the source cluster is stopped. A forced promotion needs this if no member can
+  // query the source.
+  bool is_source_stopped = false;
 };
 
-// A key or a directory that is written at the source itself. Members keep these for their next leader.
+// A key or key prefix that clients write directly at the source cluster, bypassing the standby. All members of the
+// standby remember these, so that a new leader knows them too.
 struct SourceWriter {
   std::string key{};
   std::uint64_t ago_ms = 0;
@@ -51,31 +63,37 @@ struct SourceWriters {
   std::vector<SourceWriter> recent{};
 };
 
-// What only the leader knows.
+// The part of a standby's status that only its leader knows.
 struct StandbyLeader {
-  std::string problem{};  // why it does not follow
+  std::string problem{};  // Why the standby is not following its source cluster, or empty if there is no problem.
   std::string source_version{};
-  std::string step{};  // of the work on a snapshot; empty: there is none
+  // The current step of loading a snapshot from the source cluster, or empty if no snapshot is being loaded.
+  std::string step{};
   std::uint64_t done_bytes = 0;
-  std::uint64_t total_bytes = 0;  // zero: not known
-  bool has_source_alarm = false;  // CORRUPT, and not this standby's fence
-  std::string guard{};            // after a promotion: what is known of the source
-  bool is_source_gone = false;    // then also this
-  // These two name keys only for an order.
+  // The total number of bytes that the current step has to process, or 0 if it is unknown.
+  std::uint64_t total_bytes = 0;
+  // True if the source cluster has a CORRUPT alarm other than the one that this standby raises to fence it.
+  bool has_source_alarm = false;
+  std::string guard{};          // After a promotion, a description of what is known about the former source cluster.
+  bool is_source_gone = false;  // After a promotion, true if the former source cluster is considered to be shut down.
+  // Descriptions of the clients that still use the source cluster directly. This list and `caveats` contain key names
+  // only in the response to an operator's command (StandbyOrder).
   std::vector<std::string> other_clients{};
-  std::vector<std::string> caveats{};  // what cannot be known yet, or should be looked at
-  // The rest answers an order.
+  std::vector<std::string> caveats{};  // Notes for the operator on what cannot be known yet or should be looked at.
+  // The fields from here on are set only in the response to a command (StandbyOrder). `refusal` says why the command
+  // was refused, and is empty if it was accepted.
   std::string refusal{};
-  bool is_pending = false;  // that refusal will pass
+  bool is_pending = false;  // True if `refusal` is temporary, so that the command can be retried.
   bool has_checked = false;
-  std::uint64_t wait_ms = 0;  // until a check that waits for the source's clients to stay away can end
+  // The remaining time for which the check must see no clients at the source cluster before it can finish.
+  std::uint64_t wait_ms = 0;
   std::vector<std::string> obstacles{};
   std::string may_be_missing{};
   std::optional<SourceWriters> writers{};
-  std::vector<std::string> source_urls{};  // that its members advertise
+  std::vector<std::string> source_urls{};  // The URLs that the members of the source cluster advertise.
 };
 
-// Up to `promoted` it is kv::StandbyPhase.
+// The phase of a standby as it is shown to operators. The values up to `promoted` are the same as in kv::StandbyPhase.
 enum class StandbyPhase : std::uint8_t {
   none,
   following,
@@ -85,39 +103,47 @@ enum class StandbyPhase : std::uint8_t {
   diverged,
   forced,
   promoted,
-  starting,  // before the first load
+  starting,  // The standby has not begun its first load from the source cluster.
   loading,
-  refused,  // the cluster has a source in its options, but data of its own
-  unknown,  // of a later version
+  refused,  // The cluster's options name a source, but the cluster does not follow it because it has data of its own.
+  unknown,  // A later version has reported a phase that this version does not know.
 };
 
 struct StandbyReport {
   StandbyPhase phase = StandbyPhase::none;
-  std::string endpoints{};  // of this member's options
+  std::string endpoints{};  // The endpoints of the source cluster, as set in this member's options.
   std::string source_cluster{};
   bool forwards = false;
   std::uint64_t revision = 0;
   std::uint64_t source_revision = 0;
   std::optional<std::uint64_t> lag_ms{};
-  std::uint64_t silence_ms = 0;  // since the source last answered this member
-  std::string link_problem{};    // why it does not
+  std::uint64_t silence_ms = 0;  // The time since the source cluster last responded to this member.
+  std::string link_problem{};    // Why the source cluster does not respond to this member, or empty if it does.
   std::uint64_t restarts = 0;
   std::string restart_reason{};
   std::uint64_t attempts = 0;
   std::uint64_t promoted_revision = 0;
-  std::string reason{};  // kv::StandbyState::reason
+  // Why the last promotion was undone, why the histories diverged, or which writes a forced promotion may have lost
+  // (kv::StandbyState::reason).
+  std::string reason{};
   bool was_forced = false;
-  bool is_fenced = false;           // this cluster itself, by a standby of its own
-  bool lacks_users = false;         // the source has auth enabled, and this store has not
-  bool is_restored = false;         // in the phase `refused`: its data may be an old copy of the source's
-  bool lacks_certificates = false;  // the source asks for them, and this member's listeners do not
-  bool is_open = false;             // nor does anything else, by allow_open_standby
+  bool is_fenced = false;    // True if this cluster is itself a source, and its standby has fenced it.
+  bool lacks_users = false;  // True if the source cluster has auth enabled but this standby's store does not yet.
+  // In the phase `refused`, true if this cluster was restored from a backup. Its data may then be an old copy of the
+  // source's.
+  bool is_restored = false;
+  // True if the source cluster requires client certificates but this member's listeners do not.
+  bool lacks_certificates = false;
+  // True if `lacks_certificates` is set and the option allow_open_standby lets this member serve clients without a
+  // certificate anyway.
+  bool is_open = false;
   std::optional<StandbyLeader> leader{};
 
-  // True while the source takes the writes.
+  // Returns true while this cluster is a standby, which means that its source cluster is the one that commits writes.
   [[nodiscard]] bool is_standby() const;
   [[nodiscard]] bool is_promoted() const { return phase == StandbyPhase::forced || phase == StandbyPhase::promoted; }
-  // What keeps it from being a good copy, or after a promotion the only one; empty: nothing.
+  // Returns what keeps this standby from being a good copy of its source. After a promotion, it returns what keeps this
+  // cluster from being the only active one. Returns an empty string if there is no problem.
   [[nodiscard]] std::string problem() const;
 };
 
@@ -125,12 +151,14 @@ struct ComparedPage {
   static constexpr std::size_t differences_max = 20;
 
   std::uint64_t revision = 0;
-  std::uint64_t keys = 0;       // of the standby
-  std::uint64_t keys_left = 0;  // with these
+  std::uint64_t keys = 0;  // The number of the standby's keys that this page has compared.
+  // The number of the standby's keys that were left to compare, including those of this page.
+  std::uint64_t keys_left = 0;
   std::uint64_t difference_count = 0;
-  std::vector<std::string> differences{};  // the first ones, as sentences
-  std::string next_key{};                  // empty: that was the last page
-  // The command adds these of its check.
+  std::vector<std::string> differences{};  // Descriptions of the first differences, up to `differences_max`.
+  std::string next_key{};                  // The key at which the next page begins, or empty if this is the last page.
+  // The command `whitewater standby verify` fills in these two lists, from its separate check of the source's members
+  // and limits.
   std::vector<std::string> obstacles{};
   std::vector<std::string> caveats{};
 };
@@ -139,7 +167,8 @@ struct ComparedPage {
 [[nodiscard]] boost::system::result<StandbyOrder, api::Status> parse_order(std::string_view json);
 [[nodiscard]] std::string_view describe(StandbyOrder::Action action);
 
-// Each parser returns nothing unless the text is a JSON object.
+// The following functions convert the reports to and from JSON. Each parser returns nullopt if the text is not a JSON
+// object.
 [[nodiscard]] std::string encode_leader(const StandbyLeader& leader);
 [[nodiscard]] std::optional<StandbyLeader> parse_leader(std::string_view json);
 [[nodiscard]] std::string encode_standby(const StandbyReport& report);
@@ -148,9 +177,10 @@ struct ComparedPage {
 [[nodiscard]] std::optional<ComparedPage> parse_page(std::string_view json);
 
 [[nodiscard]] std::string staleness_of(const StandbyReport& report);
-// Of lacks_certificates, with the next step; else empty.
+// Returns a warning, with advice on how to fix it, if the source cluster requires client certificates and this standby
+// does not. Otherwise returns an empty string.
 [[nodiscard]] std::string openness_of(const StandbyReport& report);
-// "following; 12 ms behind, and writes are forwarded"
+// Returns a one-line summary of the standby's state, such as "following, 12 ms behind; writes are forwarded".
 [[nodiscard]] std::string summary_of(const StandbyReport& report);
 
 }  // namespace whitewater::status

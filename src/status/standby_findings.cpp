@@ -3,7 +3,8 @@
 namespace whitewater::status {
 namespace {
 
-// Linearizable reads and forwarded writes wait as long.
+// `doctor` warns if a standby lags behind its source by more than this, because linearizable reads and forwarded writes
+// are delayed by the same time.
 constexpr std::uint64_t standby_lag_ms_max = 1000;
 
 }  // namespace

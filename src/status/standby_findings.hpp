@@ -1,4 +1,4 @@
-// What `doctor` says of a standby. Pure.
+// The findings of `doctor` about a standby cluster. The code does no I/O.
 #pragma once
 
 #include <vector>
@@ -8,7 +8,7 @@
 namespace whitewater::status {
 
 inline constexpr const char* standby_subject = "standby";
-// For the cluster that a standby has fenced.
+// The next step that `doctor` recommends on a source cluster that its standby has fenced.
 inline constexpr std::string_view fence_step =
     "`whitewater standby status` at the standby tells whether it has taken over. If so, stop this cluster. Only if "
     "not, `whitewater alarm disarm` lifts the fence";

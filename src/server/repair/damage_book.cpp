@@ -6,7 +6,8 @@ namespace whitewater::server {
 namespace {
 
 constexpr std::array<const char*, repair::part_count> part_names{"store", "log", "small_file", "difference"};
-// Members that start together need a moment to find each other.
+// A repair is reported as stuck only after it has been stuck for this long, because members that start together need a
+// moment to find each other.
 constexpr base::Duration stuck_after = base::seconds(2);
 
 }  // namespace
@@ -36,7 +37,8 @@ void DamageBook::on_found(repair::Part part, const std::string& sentence) {
   context_.sink.error("repair", "damage: " + sentence, {{"part", part_names.at(position)}});
 }
 
-// Small files do not count towards a worn disk: a person who tidies up deletes them more often than a disk does.
+// Records and logs a completed repair. Repairs of small metadata files do not count towards the daily limit that marks
+// a disk as worn, because such files are more often deleted by a person than damaged by the disk.
 void DamageBook::on_mended(repair::Part part, const std::string& sentence) {
   if (part != repair::Part::small_file) disk_.repairs->note_repair(unix_ms_now() / 1000, sentence);
   ++report().repairs_total;

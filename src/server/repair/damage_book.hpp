@@ -1,5 +1,5 @@
-// DamageBook: the one place where damage and repairs are counted, noted on the disk and told to the log. It keeps the parts
-// of the member's repair::Report that do not come from a state machine. The replica's thread.
+// DamageBook is the only place where damage and repairs are counted, recorded on disk and logged. It maintains the
+// parts of the member's repair::Report that do not come from a state machine. It runs on the replica's thread.
 #pragma once
 
 #include <optional>
@@ -13,16 +13,18 @@ namespace whitewater::server {
 
 class DamageBook {
  public:
-  // Takes over what the opening of the disk has found and mended. Both outlive it.
+  // Records the damage that was found, and possibly repaired, while the disk was opened. `context` and `disk` must
+  // outlive this object.
   DamageBook(Context& context, Disk& disk);
 
   void on_found(repair::Part part, const std::string& sentence);
   void on_mended(repair::Part part, const std::string& sentence);
-  // Logs it if the condition or the remedy has changed.
+  // Updates the report with the current state of the repair, and logs a message if the condition or the remedy has
+  // changed.
   void on_standing(repair::Standing standing);
 
   [[nodiscard]] repair::Policy policy() const;
-  // The one that probes and pages show.
+  // Returns this member's damage report, which the probes and the operator pages show.
   [[nodiscard]] repair::Report& report();
 
  private:

@@ -11,7 +11,8 @@ constexpr base::Duration log_survey_pause = base::milliseconds(250);
 constexpr base::Duration room_wait_max = base::milliseconds(60'000);
 constexpr std::uint64_t room_step_bytes = 1UL << 20;
 
-// It reads on the reactor's thread, which no replica needs yet.
+// Responds to a repair request from the readable parts of the damaged log. It reads the disk on the reactor thread,
+// which is acceptable because no replica is running yet.
 net::Awaitable<repair::Answer> answer_from_salvage(Disk* disk, Repairs* repairs, base::NodeId asker,
                                                    repair::Question question) {
   repair::Answer answer = disk->damaged_log->salvage.answer(net::now(), asker, question);
@@ -32,7 +33,8 @@ net::Awaitable<void> survey_members(DamagedLog* log, Questions* questions, repai
   log->has_leader = std::ranges::any_of(fsm->surveys().of, [](const auto& item) { return item.second.is_leader; });
 }
 
-// Until it says what is to become of the log.
+// Runs the log repair's state machine and sends its requests, until it decides either to write a new log or to rejoin
+// as a new member. Returns that decision.
 net::Awaitable<repair::LogRepairFsm::Action> decide(Disk* disk, Repairs* repairs) {
   Questions& questions = repairs->questions();
   DamageBook& book = repairs->book();
@@ -55,8 +57,9 @@ std::uint64_t free_bytes_for_log(const Disk& disk) {
   return log::volume_space(disk.identity->directory().log_dir()).free_bytes;
 }
 
-// Each attempt reads the whole log, so the next one waits until more is free than `too_few_bytes`.
-// The surveys go on, because `force-new-cluster` is refused while the others have a leader.
+// Waits until the volume has clearly more than `too_few_bytes` free, or for at most room_wait_max. An earlier retry
+// would be wasteful, because each attempt reads the whole log. Meanwhile it keeps polling the other members, because
+// `force-new-cluster` must be refused while they have a leader.
 net::Awaitable<void> wait_for_room(Disk* disk, Repairs* repairs, std::uint64_t too_few_bytes) {
   const Questions::Answering answering(repairs->questions(), std::bind_front(answer_from_salvage, disk, repairs));
   repair::Standing standing{repair::Condition::mending, "it has no room for a new log"};
@@ -87,11 +90,12 @@ net::Awaitable<void> mend_log(Context* context, Disk* disk, Repairs* repairs) {
                                       store_options(*context), context->sink);
     if (!no_room) break;
     context->sink.warn("repair", no_room->what());
-    outcome = {};  // its entries may take much memory
+    // Free the new log's entries before waiting, because they may take much memory.
+    outcome = {};
     co_await wait_for_room(disk, repairs, free_bytes);
   }
   DamageBook& book = repairs->book();
-  // If the store has yet to follow, the two count as one repair.
+  // If the store still has to be repaired, the log's repair is not counted here, so that the two count as one repair.
   if (!disk->damaged_store) book.on_mended(repair::Part::log, sentence);
   if (disk->damaged_store && !had_damaged_store) disk->damaged_store->sentence = sentence;
   book.on_standing(disk->damaged_store ? repair::asking_the_others() : repair::Standing{repair::Condition::whole, {}});

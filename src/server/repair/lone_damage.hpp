@@ -1,6 +1,7 @@
-// LoneDamage: damage in the store of a member that has nobody to mend it from. A disk may fail for a moment, so the scrub
-// reads everything again: at once, then at growing intervals, and for each `whitewater check`. A pass that began after the
-// last finding and has found nothing refutes it. Pure; owned by Repairs from the first finding until then.
+// LoneDamage tracks damage in the store of a single-member cluster, which has no peer to repair it from. A disk error
+// may be transient, so the scrub reads all data again: at once, then at growing intervals, and for each `whitewater
+// check`. The damage is refuted when a scrub pass that began after the last finding finds nothing. Repairs owns this
+// object from the first finding until the damage is refuted. The class does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +17,11 @@ class LoneDamage {
  public:
   enum class Step : std::uint8_t { wait, read_again, refuted };
 
-  // `pass` is the number of the scrub's pass that runs, or ran last.
+  // `sentence` describes the damage. `pass` is the number of the scrub pass that is running, or that ran last.
   LoneDamage(std::string sentence, std::uint64_t pass) : sentence_(std::move(sentence)), found_in_(pass) {}
 
   void on_found(std::uint64_t pass) { found_in_ = pass; }
-  // Somebody waits for the verdict of the pass that has just begun.
+  // Notes that `whitewater check` has just started a scrub pass and is waiting for its result.
   void on_check() { is_in_doubt_ = true; }
 
   [[nodiscard]] Step next(base::Instant now, const repair::PassReport& scrub) {
@@ -33,13 +34,14 @@ class LoneDamage {
   }
 
   [[nodiscard]] const std::string& sentence() const { return sentence_; }
-  // A pass is under way whose verdict nobody should anticipate.
+  // Returns true while a scrub pass is in progress whose result must be awaited before the damage is reported as
+  // permanent.
   [[nodiscard]] bool is_in_doubt() const { return is_in_doubt_; }
 
  private:
   std::string sentence_;
   std::uint64_t found_in_;
-  std::uint64_t judged_ = 0;  // the last pass that has ended with a finding
+  std::uint64_t judged_ = 0;  // The number of the last scrub pass that ended with damage found.
   bool has_begun_ = false;
   bool is_in_doubt_ = true;
   base::Backoff pauses_{base::seconds(2), base::seconds(86400)};

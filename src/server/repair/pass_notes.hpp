@@ -1,4 +1,5 @@
-// Between a repair::Pass, which counts by the member's own clock, and its note on the disk, which has the time of day.
+// Converts between a repair::Pass, which tracks a scrub or a store comparison by the member's monotonic clock, and its
+// saved state on disk (runtime::PassNote), which uses wall-clock time.
 #pragma once
 
 #include <algorithm>
@@ -21,7 +22,9 @@ namespace whitewater::server {
           note.is_running ? std::optional(note.done_bytes) : std::nullopt};
 }
 
-// The time of day is rounded, and passes may be frequent. The note changes only now and then, so that an idle disk stays idle.
+// Returns the state of `pass` to save on disk, with `major` and `minor` as the position at which to resume. The end
+// time saved in `before` is kept if the new one is within a minute of it. Otherwise rounding and frequent passes would
+// keep changing the saved state, and an idle disk would not stay idle.
 [[nodiscard]] inline runtime::PassNote note_of(const repair::Pass& pass, const runtime::PassNote& before,
                                                std::uint64_t major, std::uint64_t minor) {
   constexpr std::int64_t precision_seconds = 60;

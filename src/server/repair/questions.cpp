@@ -50,7 +50,8 @@ net::Awaitable<rpc::Answer> Questions::call(base::NodeId member, std::string req
 }
 
 net::Awaitable<base::Result<repair::Answer>> Questions::ask_other(repair::Ask ask) {
-  // Only a handshake tells that a member without a Raft link has been upgraded.
+  // While some member is known to run an earlier version, send an empty request first. For a member without a Raft
+  // connection, only the handshake of that request reveals that it has been upgraded.
   if (!earlier_.empty()) (void)co_await call(ask.member, {});
   if (!earlier_.empty()) co_return base::Errc::unsupported_version;
   co_return co_await call(ask.member, repair::encode(ask.question)) & repair::decode_answer;
@@ -74,7 +75,8 @@ net::Awaitable<std::map<base::NodeId, repair::Survey>> Questions::survey(SurveyQ
                                                                          core::Configuration linked) {
   std::vector<repair::Ask> asks;
   for (const auto& [member, name] : members_) {
-    // A member with a link tells its version by that. It is not dialled for nothing, and not while it is away.
+    // The Raft connection to a member already reveals its version, so such a member needs no request just to detect an
+    // upgrade. Skip it while its connection is down, or while any member runs an earlier version.
     const bool is_worth_it = earlier_.empty() && network_.directory.protocol_of(member) != 0;
     if (!linked.contains(member) || is_worth_it) asks.push_back({member, question_for(member)});
   }

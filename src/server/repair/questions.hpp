@@ -1,5 +1,6 @@
-// Questions: the calls of repair/messages.hpp, in both directions. It knows which members to ask, also without a replica.
-// While a member is known to run an earlier version, no member is asked. The replica's thread.
+// Questions sends the repair requests of repair/messages.hpp to other members, and receives theirs. It tracks which
+// members to query, even while this member has no replica. It sends no repair requests while any member is known to run
+// a version without the repair protocol. It runs on the replica's thread.
 #pragma once
 
 #include <functional>
@@ -18,7 +19,8 @@ class Questions {
   using Answerer = std::function<net::Awaitable<repair::Answer>(base::NodeId asker, repair::Question)>;
   using SurveyQuestionFor = std::function<repair::SurveyQuestion(base::NodeId)>;
 
-  // While it lives, this member answers.
+  // A scope guard that installs `answerer` as the handler of incoming repair requests. This member responds to such
+  // requests only while the guard exists.
   class Answering {
    public:
     Answering(Questions& questions, Answerer answerer) : questions_(questions) {
@@ -32,28 +34,34 @@ class Questions {
     Questions& questions_;
   };
 
-  // The references outlive it.
+  // The networking objects that Questions uses. The referenced objects must outlive it.
   struct Network {
     rpc::Client& client;
     rpc::Dispatcher& dispatcher;
     const rpc::Directory& directory;
-    std::function<std::vector<core::Member>()> discovered_members;  // as the answers to HELLO name them
+    // Returns the members that peers have listed in their responses to the bootstrap's HELLO request.
+    std::function<std::vector<core::Member>()> discovered_members;
   };
   explicit Questions(Network network);
 
-  // Whom to ask from now on. A damaged member may have lost its configuration, so it also asks whom the others name.
+  // Sets the members that later requests go to, from this member's Raft configuration. A damaged member may have lost
+  // its configuration. With `asks_beyond_configuration`, the members that peers or discovery report are therefore added
+  // too.
   void learn_members(const repair::Surveys& surveys, bool asks_beyond_configuration);
 
-  // Of any member, this one too. Has a time-out of its own.
+  // Sends a repair request to a member, which may be this member itself. Returns the response, or nullopt if the
+  // request fails or times out.
   net::Awaitable<repair::MaybeAnswer> ask(repair::Ask ask);
-  // Of all other members at once. This member has Raft links to those of `linked`.
+  // Requests the repair status (repair::Survey) of all other members in parallel, and returns the responses that
+  // arrive. `linked` lists the members to which this member keeps Raft connections.
   net::Awaitable<std::map<base::NodeId, repair::Survey>> survey(SurveyQuestionFor question_for,
                                                                 core::Configuration linked = {});
 
   [[nodiscard]] const std::map<base::NodeId, std::string>& members() const { return members_; }
   [[nodiscard]] const std::map<base::NodeId, repair::Survey>& last_surveys() const { return last_surveys_; }
   [[nodiscard]] bool is_earlier_version(base::NodeId member) const { return earlier_.contains(member); }
-  // Why nobody is asked, for the operator; empty: they are.
+  // Returns a message for the operator if no repair requests are sent because a member runs an earlier version.
+  // Otherwise returns an empty string.
   [[nodiscard]] std::string hindrance() const;
 
  private:
@@ -65,7 +73,7 @@ class Questions {
   Network network_;
   base::NodeId self_;
   Answerer answerer_;
-  std::map<base::NodeId, std::string> members_;  // the others, with their names
+  std::map<base::NodeId, std::string> members_;  // The ids and names of the other members.
   std::set<base::NodeId> earlier_;
   std::map<base::NodeId, repair::Survey> last_surveys_;
 };

@@ -97,7 +97,7 @@ net::Awaitable<void> Repairs::look_loop() {
   }
 }
 
-// Brings the report up to date.
+// Polls the repair state machine, the log and the scrub, and updates this member's damage report.
 void Repairs::look() {
   const base::Instant now = net::now();
   fsm_->set_policy(book_.policy());
@@ -144,16 +144,18 @@ repair::Standing Repairs::lone_standing() const {
   return standing;
 }
 
-// Throws DiskChanged if the store is whole and has given up its writes: only a new opening brings those back.
+// In a single-member cluster, scrubs a damaged store again, and clears the damage if all data reads back intact. Throws
+// DiskChanged if the store has stopped accepting writes by then, because only reopening it enables them again.
 void Repairs::look_at_lone_damage() {
-  // Other members have joined, and mend it.
+  // If the replica treats the store as damaged, other members have joined, and the normal repair from peers takes over.
   if (replica().is_store_damaged()) lone_damage_.reset();
   if (!lone_damage_) return;
   const repair::PassReport pass = scrub_->pass().report(net::now());
   const LoneDamage::Step step = lone_damage_->next(net::now(), pass);
   if (step == LoneDamage::Step::read_again) scrub_->hurry();
   if (step != LoneDamage::Step::refuted) return;
-  // Right checksums say nothing about a record that is missing or makes no sense.
+  // A clean scrub proves only that the checksums are correct. It does not refute the finding of a missing or invalid
+  // record.
   if (const auto failure = replica().store().failure(); failure && failure->is_damage && !failure->is_of_files) {
     return lone_damage_->on_found(pass.number);
   }
@@ -169,7 +171,8 @@ void Repairs::look_at_lone_damage() {
   throw DiskChanged{};
 }
 
-// The log makes a damaged segment anew by itself, once the replica has released it.
+// Records in the damage report when damage to a log segment is found or repaired. The log recreates a damaged segment
+// by itself, once the replica has released it.
 void Repairs::look_at_log() {
   const log::LogStats stats = disk_.log->stats();
   if (std::exchange(log_findings_, stats.damage_found) != stats.damage_found && !std::exchange(is_log_damaged_, true)) {
@@ -179,7 +182,8 @@ void Repairs::look_at_log() {
     book_.on_mended(repair::Part::log, stats.damage);
 }
 
-// The option initial_check. The comparison needs the others, which a member that has caught up has met.
+// Implements the option initial_check, which holds clients back until the store has been compared with the other
+// members' stores. The comparison starts once this member has caught up, because it is then in contact with the others.
 void Repairs::look_at_start() {
   bool& awaits = context_.condition.awaits_initial_check;
   if (!awaits || !replica().fsm().catch_up().has_caught_up()) return;
@@ -235,7 +239,7 @@ net::Awaitable<void> Repairs::survey_loop() {
 net::Awaitable<void> Repairs::repair_loop() {
   while (true) {
     if (replica().is_store_damaged() && !fsm_->is_copying()) {
-      // What is being removed gives its space back first.
+      // Wait until old stores are deleted before measuring the free space, so that their space is counted.
       while (!exchange_.is_settled() && copy_folder_.empty()) co_await net::sleep_for(repair_look_interval);
       const log::VolumeSpace volume = log::volume_space(disk_.identity->directory().path());
       fsm_->set_free_bytes(volume.free_bytes - std::min(volume.free_bytes, volume.reserve_bytes));
@@ -279,7 +283,8 @@ net::Awaitable<void> Repairs::ask_for_repair(repair::Ask ask) {
   const auto* piece = repair::answer_as<kv::RecordPiece>(answer);
   if (piece != nullptr && copy_pace_) pause = copy_pace_->take(piece->records.size(), net::now());
   fsm_->on_repair_answer(std::move(answer));
-  // Also without a pause the reactor gets a turn, because an answer of this member's own may have needed no wait.
+  // Sleep even if `pause` is zero, to yield to the reactor. A request to this member itself may have completed without
+  // ever suspending.
   co_await net::sleep_for(pause);
 }
 
@@ -343,7 +348,8 @@ std::vector<repair::MemberReport> Repairs::reports_of(const std::map<base::NodeI
 std::vector<repair::MemberReport> Repairs::reports() { return reports_of(questions_.last_surveys()); }
 
 net::Awaitable<std::vector<repair::MemberReport>> Repairs::check(bool begins) {
-  // A member that has joined since the last survey would be left out, or be listed as silent without being asked.
+  // Refresh the list of members first. Otherwise a member that has joined since the last poll would be left out, or be
+  // listed as unresponsive without having been queried.
   if (fsm_) {
     look();
     questions_.learn_members(fsm_->surveys(), fsm_->asks_beyond_configuration());

@@ -1,5 +1,5 @@
-// Repairs: carries out repair::RepairFsm for a member with a replica, beside the scrub. It decides nothing. Owned by the
-// Peering; the replica's thread.
+// Repairs performs the actions of repair::RepairFsm for a member with a running replica, and also runs the scrub. The
+// decisions are left to the state machine. Peering owns this object and uses it on the replica's thread.
 #pragma once
 
 #include <memory>
@@ -17,25 +17,28 @@
 
 namespace whitewater::server {
 
-// A member that is stuck says so if an earlier version is the reason.
+// Returns `standing`, the state of a repair. If the repair is stuck and another member runs an earlier version, the
+// remedy text is replaced by one that says so.
 [[nodiscard]] repair::Standing with_hindrance(repair::Standing standing, const Questions& questions);
 
 class Repairs final : public runtime::StoreProof {
  public:
-  // The references outlive it.
+  // All referenced objects must outlive this object.
   Repairs(Context& context, Disk& disk, runtime::StoreExchange& exchange, const Questions::Network& network);
-  // Notes how far the passes have got.
+  // Saves the progress of the scrub and of the store comparison to disk.
   ~Repairs() override;
   Repairs(const Repairs&) = delete;
   Repairs& operator=(const Repairs&) = delete;
 
   [[nodiscard]] DamageBook& book() { return book_; }
   [[nodiscard]] Questions& questions() { return questions_; }
-  // From when there is a replica, until cancelled. `on_store_gone` is called just before another store takes its place.
+  // Runs the scrub, the store comparison and the repairs until it is cancelled. Call it once the replica exists.
+  // `on_store_gone` is called just before the store is replaced by another.
   net::Awaitable<void> run(runtime::ReplicaLoop* running, Scrub::OtherFiles other_files,
                            std::function<void()> on_store_gone);
 
-  // See service::Host.
+  // reports() returns the damage reports that the members sent last. check() requests fresh reports, and with `begins`
+  // first makes each member start a scrub and a comparison (see service::Host).
   [[nodiscard]] std::vector<repair::MemberReport> reports();
   net::Awaitable<std::vector<repair::MemberReport>> check(bool begins);
   void begin_proof() override;
@@ -67,7 +70,7 @@ class Repairs final : public runtime::StoreProof {
   Disk& disk_;
   runtime::StoreExchange& exchange_;
   core::Member self_;
-  runtime::ReplicaLoop* replica_ = nullptr;  // from run() on
+  runtime::ReplicaLoop* replica_ = nullptr;  // The running replica, or null until run() is called.
   DamageBook book_;
   Questions questions_;
   std::optional<repair::RepairFsm> fsm_;
@@ -81,8 +84,11 @@ class Repairs final : public runtime::StoreProof {
   std::uint64_t log_findings_ = 0;
   bool is_log_damaged_ = false;
   std::optional<LoneDamage> lone_damage_;
-  bool needs_restart_ = false;     // lone_damage_ is refuted, but the disk is too worn to be opened anew unasked
-  std::string old_member_damage_;  // while this member takes the place of a damaged one
+  // True if a new scrub has refuted `lone_damage_`, but the store must be reopened and the daily limit of repairs
+  // forbids doing that automatically.
+  bool needs_restart_ = false;
+  // While this member is replacing a member with a damaged log, the description of that damage. Otherwise it is empty.
+  std::string old_member_damage_;
   bool has_begun_initial_check_ = false;
 };
 

@@ -16,7 +16,8 @@ constexpr base::Duration deleted_files_interval = base::seconds(5);
 constexpr base::Duration scrub_look_interval = base::milliseconds(500);
 constexpr std::size_t step_bytes = 64UL << 10;
 
-// An error that says nothing about the file, such as a lack of descriptors, is no finding.
+// Returns false if the file is missing, cannot be read because of EIO, or differs from `file.bytes`. Other errors, such
+// as a lack of file descriptors, say nothing about the file, so it counts as intact.
 bool is_intact(const std::string& directory, const runtime::SmallFile& file) {
   const base::UniqueFd fd(::open((directory + "/" + file.name).c_str(), O_RDONLY | O_CLOEXEC));
   if (!fd.is_open()) return errno != ENOENT;
@@ -107,7 +108,8 @@ net::Awaitable<std::uint64_t> Scrub::step() {
   co_return 0;
 }
 
-// Each step moves the place on before it reads, so that a hurried pass that begins meanwhile is not disturbed.
+// Checks the next piece of the log's segment files. hurry() may start a new pass while the read is in progress. The
+// position is then not advanced, so that the new pass is not disturbed.
 net::Awaitable<std::uint64_t> Scrub::check_log() {
   std::optional<log::SegmentFileUse> next;
   for (log::SegmentFileUse& file : disk_.log->uses()) {
@@ -134,7 +136,7 @@ net::Awaitable<std::uint64_t> Scrub::check_log() {
   co_return check.read_bytes;
 }
 
-// False: the pass has read them all.
+// Starts the check of the store's next table file. Returns false if the pass has already read all of them.
 bool Scrub::begin_next_table() {
   const std::vector<kv::TableFile> tables = replica_.store().tables();
   if (last_table_ == 0 && !tables.empty()) last_table_ = tables.back().number;
@@ -151,13 +153,15 @@ net::Awaitable<std::uint64_t> Scrub::check_table() {
     next_file_ = records_place;
     co_return 0;
   }
-  // A restart begins a table again. So the first one is read at once, or frequent restarts would never get past it.
+  // After a process restart, the interrupted table is read again from its beginning. The first table of a resumed pass
+  // is therefore read in one step, because frequent restarts could otherwise keep the scrub from ever finishing it.
   const bool is_first = pass_.is_resumed() && !std::exchange(has_read_a_table_, true);
   const std::uint64_t budget = is_first || pass_.is_hurried() ? UINT64_MAX : step_bytes;
   const std::shared_ptr<kv::TableCheck> check = table_check_;
   const kv::TableCheck::Step step = co_await thread_.run([check, budget] { return check->step(budget); });
   if (step.finding && replica_.store().has_table(check->table())) on_finding_(repair::Part::store, *step.finding);
-  if (check != table_check_) co_return 0;  // a hurried pass has begun meanwhile
+  // hurry() has started a new pass during the read, so the position must not be advanced.
+  if (check != table_check_) co_return 0;
   if (step.is_done) {
     ++next_file_;
     table_check_.reset();
@@ -165,7 +169,8 @@ net::Awaitable<std::uint64_t> Scrub::check_table() {
   co_return step.read_bytes;
 }
 
-// A start from an image has not read these records. So this checks each of them as such a start would have.
+// Checks the next batch of the store's records against the key index. This is needed only if the index was loaded from
+// a saved image, because the startup then did not read and check the records.
 net::Awaitable<std::uint64_t> Scrub::check_records() {
   const kv::Store* store = &replica_.store();
   if (last_revision_ == 0) last_revision_ = store->current_revision();
@@ -182,10 +187,11 @@ net::Awaitable<std::uint64_t> Scrub::check_records() {
     try {
       return remains->read(after, end, step_bytes);
     } catch (const kv::StoreDamage&) {
-      return std::nullopt;  // the store has noted it
+      return std::nullopt;  // The store has recorded the damage, and it is reported below.
     }
   });
-  // The view has kept its store from being closed, so no other store can have that address.
+  // Comparing addresses is safe here. The open view has kept the old store from being closed, so no new store can have
+  // the same address.
   const bool is_same_store = store == &replica_.store() && !replica_.is_store_damaged();
   remains.reset();
   if (!is_same_store || pass_number != pass_.report(net::now()).number) co_return 0;
@@ -220,7 +226,8 @@ net::Awaitable<void> Scrub::check_small_files() {
   if (check.damage && folder == disk_.slots->active()) on_finding_(repair::Part::store, *check.damage);
 }
 
-// The member may have written the file anew since it was read, so it is compared once more.
+// Rewrites the small metadata file `name` from memory. It first compares the file once more, because the member may
+// have rewritten it since the scrub read it.
 void Scrub::mend(const std::string& name) {
   const std::string& directory = disk_.identity->directory().path();
   const std::vector<runtime::SmallFile> files = small_files();
@@ -234,12 +241,13 @@ void Scrub::mend(const std::string& name) {
     }
     on_finding_(repair::Part::small_file, directory + "/" + name + " was damaged or deleted");
   } catch (const base::FatalError& error) {
-    // A full volume must not end the member for this. The next look tries again.
+    // A failed rewrite, for example on a full volume, must not stop the member. The next check of the file retries it.
     context_.sink.warn("repair", "a damaged or deleted file is not mended yet", {{"cause", error.what()}});
   }
 }
 
-// A pass of a large store takes hours, and a restart in that time would find the files gone.
+// Checks whether any metadata file, log segment or table file has been deleted. This runs every few seconds, because a
+// full pass over a large store takes hours, and a restart during that time would find the files missing.
 net::Awaitable<void> Scrub::look_for_deleted_files() {
   struct Deleted {
     std::vector<std::string> small_files;

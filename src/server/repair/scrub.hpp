@@ -1,7 +1,9 @@
-// Scrub: finds latent damage while the other members still have a good copy. Most data is rarely read, so a pass reads all of
-// it: the small files, the log, the store's tables, and the records if the index has come from an image. It also looks for
-// deleted files. A small file is rewritten from memory. Damage in the log is reported to the log, and damage in the store
-// to the owner. Decides on the replica's thread, and reads on `scrub`.
+// Scrub finds latent damage while the other members still have a good copy. Most data is rarely read, so each pass
+// reads all of it: the small metadata files, the log and the store's table files. If the key index was loaded from a
+// saved image, the pass also reads the store's records. The scrub looks for deleted files too.
+//
+// A damaged metadata file is rewritten from memory. Damage in the log is reported to the log, and damage in the store
+// to this object's owner. The logic runs on the replica's thread, and the disk reads run on the thread `scrub`.
 #pragma once
 
 #include <functional>
@@ -22,32 +24,34 @@ class Scrub {
  public:
   using OnFinding = std::function<void(repair::Part, const std::string& sentence)>;
 
-  // The small files that the Disk does not own.
+  // A function that returns the small metadata files that the scrub should check in addition to those that Disk owns.
   using OtherFiles = std::function<std::vector<runtime::SmallFile>()>;
 
-  // Resumes where `noted` says. The references outlive it.
+  // Creates a scrub that resumes at the position saved in `noted`. `context`, `disk` and `replica` must outlive it.
   Scrub(Context& context, Disk& disk, const runtime::ReplicaLoop& replica, OtherFiles other_files,
         const runtime::PassNote& noted, OnFinding on_finding);
 
-  // Until cancelled. It rests while the store is damaged.
+  // Runs scrub passes until it is cancelled. The scrub pauses while the store is known to be damaged.
   net::Awaitable<void> run();
-  // Begins a pass at full speed.
+  // Starts a new scrub pass at once, without the rate limit.
   void hurry();
   [[nodiscard]] const repair::Pass& pass() const { return pass_; }
   [[nodiscard]] runtime::PassNote note(const runtime::PassNote& before) const;
-  // For other work that waits for the disk.
+  // Runs `work` on the scrub's thread. Other code uses this for work that blocks on the disk.
   net::Awaitable<void> run_on_thread(std::function<void()> work) { return thread_.run(std::move(work)); }
 
  private:
   enum class Stage : std::uint8_t { small_files, log, tables };
   static constexpr std::uint64_t stage_count = 3;
-  // The records come after all tables. An earlier version that reads such a note finds no table left, and ends its pass.
+  // The value of `next_file_` while the pass checks the store's records, which it does after all table files. It is
+  // higher than any table number, so an earlier version that resumes from this saved position finds no table left and
+  // ends its pass.
   static constexpr std::uint64_t records_place = 1ULL << 56;
 
   [[nodiscard]] std::uint64_t total_bytes() const;
   void start_over();
   [[nodiscard]] bool begin_next_table();
-  // Each returns what it has read.
+  // Each of the next four functions performs one step of the pass, and returns the number of bytes that it has read.
   net::Awaitable<std::uint64_t> step();
   net::Awaitable<std::uint64_t> check_log();
   net::Awaitable<std::uint64_t> check_table();
@@ -64,14 +68,20 @@ class Scrub {
   OnFinding on_finding_;
   repair::Pass pass_;
   Stage stage_ = Stage::small_files;
-  std::uint64_t next_file_ = 0;    // the lowest slot or table number that this stage has yet to read
-  std::uint64_t last_table_ = 0;   // later ones wait for the next pass, or a busy store would never let one end
-  std::uint32_t segment_tag_ = 0;  // tells this use of the slot from others, also in another log
+  // The lowest log segment slot or table file number that the current stage has not finished reading.
+  std::uint64_t next_file_ = 0;
+  // The highest table file number that this pass reads. Newer tables wait for the next pass, because otherwise a pass
+  // over a busy store would never end.
+  std::uint64_t last_table_ = 0;
+  // Identifies the log segment that is being read. It detects that the segment's slot has been reused since, even by
+  // another log.
+  std::uint32_t segment_tag_ = 0;
   std::uint32_t segment_offset_ = 0;
   std::shared_ptr<kv::TableCheck> table_check_;
   bool has_read_a_table_ = false;
   kv::RecordId compared_upto_;
-  kv::Revision last_revision_ = 0;  // later records wait for the next pass
+  // The highest revision whose records this pass checks. Newer records wait for the next pass.
+  kv::Revision last_revision_ = 0;
   net::Event woken_;
   net::WorkerThread thread_{"scrub", net::WorkerThread::Priority::low};
 };

@@ -14,7 +14,8 @@
 namespace whitewater::server {
 namespace {
 
-// In whole MiB, as the option memory_bytes has it.
+// Returns the machine's physical memory in bytes. It is rounded down to whole MiB like the option memory_bytes, so that
+// the two can be compared.
 std::uint64_t machine_memory_bytes() {
   return static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE)) >> 20U << 20U;
 }
@@ -68,7 +69,8 @@ status::DoctorInput::Damage damage_facts(Parts& parts, const std::vector<status:
   facts.is_scrub_off = parts.context.options.scrub_rate_bytes == 0;
   for (repair::MemberReport& member : parts.peering->repairs->reports()) {
     if (member.id == parts.node()) continue;
-    // The configuration knows a member by its address, and the other findings by its name.
+    // The damage report identifies a member by its address in the Raft configuration. Replace that with the member's
+    // name, which the other findings use.
     const auto row = std::ranges::find(rows, member.id.value, &status::MemberRow::id);
     if (row != rows.end() && !row->name.empty()) member.name = row->name;
     facts.others.push_back(std::move(member));

@@ -15,7 +15,8 @@ namespace {
 constexpr base::Duration usage_timeout = base::milliseconds(500);
 constexpr base::Duration report_poll_interval = base::milliseconds(10);
 constexpr base::Duration report_lifetime_min = base::seconds(1);
-// So a survey that is asked for again and again takes a tenth of the thread at most.
+// A report is cached for this many times as long as its scan of the keys took. Repeated requests therefore use at most
+// a tenth of the thread's time.
 constexpr int report_lifetime_per_survey_time = 10;
 
 using Usages = std::vector<std::pair<std::string, status::MemberUsage>>;
@@ -111,9 +112,10 @@ net::Awaitable<std::string> TopReports::get(status::TopPage page) {
 net::Awaitable<std::optional<status::Top::Keys>> TopReports::survey(status::TopPage page,
                                                                     std::vector<kv::KeyLoad> loads) {
   if (!has_store()) co_return std::nullopt;
-  // A snapshot may bring another store between two slices.
+  // The store is looked up again for each use, because installing a snapshot may replace it while this coroutine is
+  // suspended.
   const auto store = [this]() -> const kv::Store& { return host_.replica()->store(); };
-  // What a key was before a compaction is not known.
+  // Growth can be measured only from a revision that is not compacted, because the earlier state of the keys is lost.
   const auto is_known = [&](const Moment& moment) {
     return moment.revision != 0 && moment.revision >= store().history_start();
   };

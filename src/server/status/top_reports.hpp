@@ -1,6 +1,6 @@
-// TopReports: makes status::Top. The prefixes come from this member's index, and the clients and calls from every member.
-// All who ask the same share one report for a while, so its cost does not grow with them. Owned by the Parts; the
-// replica's thread.
+// TopReports builds the report of `whitewater top` (status::Top). It takes the usage by key prefix from this member's
+// index, and collects the clients and their requests from all members. Identical requests share a cached report for a
+// while, so the cost does not grow with the number of viewers. Parts owns it and uses it on the replica's thread.
 #pragma once
 
 #include <array>
@@ -19,23 +19,25 @@ class TopReports {
  public:
   using NameAt = std::function<std::string(const std::string& address)>;
 
-  // The references outlive it.
+  // `host`, `services` and `rpc` must outlive this object.
   TopReports(std::string own_name, NameAt name_at, service::Host& host, service::Services& services, rpc::Client& rpc)
       : own_name_(std::move(own_name)), name_at_(std::move(name_at)), host_(host), services_(services), rpc_(rpc) {}
 
-  // Once in each status::sample_interval. The first call only begins a sample.
+  // Ends the current sample of the load and begins the next. The owner calls this once per status::sample_interval. The
+  // first call only begins a sample.
   void take_sample(base::Instant now);
-  // The handler of rpc::slow_requests.
+  // Handles another member's rpc::slow_requests request, and returns this member's recent slow requests.
   net::Awaitable<std::string> answer_slow_requests(rpc::Request request) const;
-  // The handler of rpc::usage and rpc::load.
+  // Handles another member's rpc::usage or rpc::load request, and returns the load that this member has measured.
   [[nodiscard]] net::Awaitable<std::string> answer(rpc::Kind kind, rpc::Request request) const;
-  // As JSON.
+  // Returns the report that `page` asks for, as JSON.
   net::Awaitable<std::string> get(status::TopPage page);
 
  private:
   struct Moment {
     base::Instant time;
-    kv::Revision revision = 0;  // 0: there was no store to trust
+    // The store's revision at `time`, or 0 if the store was missing, damaged or not caught up.
+    kv::Revision revision = 0;
   };
   struct Kept {
     status::TopPage page;
@@ -44,7 +46,7 @@ class TopReports {
   };
 
   [[nodiscard]] status::MemberUsage own_usage() const;
-  // Clients may be told of it.
+  // Returns true if this member has a store whose contents may be shown to clients.
   [[nodiscard]] bool has_store() const;
   net::Awaitable<std::optional<status::Top::Keys>> survey(status::TopPage page, std::vector<kv::KeyLoad> loads);
 
@@ -53,8 +55,8 @@ class TopReports {
   service::Host& host_;
   service::Services& services_;
   rpc::Client& rpc_;
-  std::deque<Moment> moments_;  // at which the recent samples began, the oldest first
-  std::array<Kept, 2> kept_;    // without the names of keys, and with them
+  std::deque<Moment> moments_;  // The times and revisions at which the recent samples began, oldest first.
+  std::array<Kept, 2> kept_;    // The cached reports. Element 0 has no key names, and element 1 has them.
   bool is_being_made_ = false;
 };
 
