@@ -84,8 +84,8 @@ inline constexpr CallClass never_forwarded = client | any | Obstacle::standby;
 // cause a wrong response.
 inline constexpr CallClass served_anyway =
     CallClass() |
-    // A cluster that a standby has fenced rejects writes only when it applies them, because this member may not know
-    // yet that the fence was lifted.
+    // If a standby has fenced this cluster, a write is rejected when it is applied and not when it arrives, because
+    // this member may not know yet that the fence was lifted.
     Obstacle::fenced |
     // The following obstacles cannot cause a wrong result, because writes and linearizable reads go through the leader
     // (or through a standby's source cluster), and fail if it is unreachable.

@@ -129,8 +129,8 @@ struct CheckResult {
   std::string error;                   // Why the check failed, or empty if it passed.
   Obstacle obstacle = Obstacle::none;  // The obstacle that made a readiness check fail.
 };
-// Runs all checks of a probe, with none excluded, and returns their results in the order of the probe's output. Log
-// messages about why the member is not ready, and metrics, are built from the results.
+// Runs all checks of a probe, with none excluded, and returns their results in the order of the probe's output. Callers
+// use the results, for example, to log why the member is not ready.
 [[nodiscard]] std::vector<CheckResult> run_checks(ProbeKind kind, const HealthInput& input);
 // Returns the message that the probes show for `obstacle`, or an empty string if the obstacle does not apply.
 [[nodiscard]] std::string report_of(Obstacle obstacle, const HealthInput& input);

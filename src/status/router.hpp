@@ -24,7 +24,8 @@ struct MemberTablePage {
 };
 struct MembershipPage {};
 struct OverviewPage {};
-// A POST that exchanges a user name and password for a token. The token gives access only to the cluster overview.
+// A POST that exchanges a user name and password for a token for the cluster's web page. The token gives access only to
+// the overview and the `top` report.
 struct ViewerLogin {};
 struct DoctorPage {
   // The expected number of members, from a query such as "members=3", or 0 if any number is fine.

@@ -161,7 +161,6 @@ class ServerMetrics {
   Counter& peer_sent_failures(std::string_view to);
   Histogram& peer_round_trip(std::string_view to);
 
-  // The following metrics are public references, so that the hot path can update them without a lookup.
   // The histogram etcd_disk_wal_fsync_duration_seconds. It holds the durations from on_log_written() in etcd's buckets.
   Histogram& log_sync;
   // The histogram etcd_disk_backend_commit_duration_seconds. It holds the duration of each write batch of the store.

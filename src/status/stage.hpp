@@ -17,7 +17,7 @@ enum class Stage : std::uint8_t {
   replicate,  // The time from the proposal until enough followers for a quorum have acknowledged the entry.
   commit,     // The time from the proposal until the entry is committed.
   apply,      // The time from the commit until the entry is applied.
-  reply,      // The time from applying the entry until the response is handed over for sending.
+  reply,      // The time from applying the entry until the response is ready to be sent.
 };
 inline constexpr std::size_t stage_count = 7;
 [[nodiscard]] std::string_view describe(Stage stage);
