@@ -4,8 +4,9 @@
 #include <jemalloc/jemalloc.h>
 #include <sys/types.h>
 
-// jemalloc reads this before main(). One arena: nearly everything is allocated by the event loop's thread. Free memory goes
-// back to the system by a thread of jemalloc's, so that a member is not charged for a peak that is over.
+// jemalloc reads these settings before main() starts. One arena is enough, because the event loop's thread makes nearly
+// all allocations. A background thread of jemalloc returns free memory to the system, so that a past peak does not keep
+// counting against the member's memory limit.
 const char* malloc_conf = "narenas:1,dirty_decay_ms:1000,muzzy_decay_ms:0,background_thread:true";
 
 void whitewater::server::keep_free_memory_for(base::Duration time) {

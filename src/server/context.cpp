@@ -8,7 +8,8 @@
 namespace whitewater::server {
 namespace {
 
-// From the kernel's randomness, not from the clock: two copies of one disk may start in the same nanosecond.
+// Returns a random, non-zero id for this run of the member. It is not derived from the clock, because two copies of one
+// disk may start in the same nanosecond.
 base::RunId random_run() {
   std::random_device random;
   return base::RunId((static_cast<std::uint64_t>(random()) << 32U | random()) | 1U);
@@ -34,7 +35,9 @@ kv::RocksdbOptions store_options(Context& context) {
   kv::RocksdbOptions options;
   options.write_buffer_bytes = context.budget.write_buffer_bytes;
   options.write_buffers_max = context.budget.write_buffers;
-  options.background_factor = 4;  // a flush, two compactions, and room to catch up
+  // RocksDB's background I/O may use four times the incoming write rate: once for the flush, twice for compactions, and
+  // once to catch up.
+  options.background_factor = 4;
   options.block_cache_bytes = context.budget.block_cache_bytes;
   options.record_cache_bytes = context.budget.record_cache_bytes;
   options.open_files_max = static_cast<int>(context.files.store_files);
@@ -49,9 +52,9 @@ kv::RocksdbOptions store_options(Context& context) {
         {{"cause", cause}});
   };
   options.on_repair = [&context](const std::string& what) { context.sink.warn("store", what); };
-  // Operators delete a pod that seems to hang.
+  // Log the progress of a slow store opening every five seconds, because operators delete a pod that seems to hang.
   base::LineLimiter lines(1, base::seconds(5));
-  (void)lines.take(net::now(), {});  // a quick start says nothing
+  (void)lines.take(net::now(), {});  // Use up the first permit, so that a quick start logs no progress line.
   options.on_reading = [&context, lines](kv::Revision reached, kv::Revision last) mutable {
     if (!lines.take(net::now(), {})) return;
     context.sink.info(

@@ -15,7 +15,8 @@
 namespace whitewater::server {
 namespace {
 
-constexpr std::size_t command_framing_bytes = 1UL << 20;  // more than the longest transaction adds to its request
+// An upper bound for the bytes that the log encoding adds to a request, even for the longest transaction.
+constexpr std::size_t command_framing_bytes = 1UL << 20;
 constexpr const char* restore_advice =
     "There is no other member to mend it from. If the disk has only failed for a while, start this member again. If the "
     "damage stays, keep this disk, and restore the newest backup: see the runbook `restore`";
@@ -30,7 +31,8 @@ std::uint64_t folder_bytes(const std::string& folder) {
   return bytes;
 }
 
-// The store is closed by now.
+// Records that the store is damaged, and puts an empty placeholder store into `disk`. The caller must have closed the
+// damaged store.
 void do_without_store(Disk& disk, kv::RocksdbOptions options, std::string sentence, bool differs) {
   options.directory = disk.slots->active();
   std::shared_ptr<const kv::Remains> remains;
@@ -81,7 +83,7 @@ void do_without_log(Disk& disk, std::string sentence, base::ExitCode code) {
       std::make_unique<DamagedLog>(DamagedLog{std::move(sentence), code, std::move(files), std::move(salvage)});
 }
 
-// False if it is damaged.
+// Opens the Raft log into `disk`. If the log is damaged, it records that in `disk` and returns false.
 bool try_log(Disk& disk, core::Index keep_from, const options::Options& options, base::LogSink& sink) {
   disk.log.reset();
   log::LogOptions wanted = log_options(disk, options);
@@ -98,7 +100,8 @@ bool try_log(Disk& disk, core::Index keep_from, const options::Options& options,
   }
 }
 
-// A damaged member's own configuration may be lost, or old. Its notes name the members too.
+// Returns true if this member is the only member of its cluster. A damaged member's configuration may be lost or
+// outdated, so the members in its state files (`notes`) are counted too.
 bool is_alone(const Disk& disk, const options::Options& options) {
   core::Configuration configuration = disk.damaged_log ? disk.damaged_log->salvage.survey().configuration
                                                        : configuration_in(disk.store->configuration());
@@ -148,7 +151,8 @@ void open_log(Disk& disk, const options::Options& options, const kv::RocksdbOpti
   const log::DataDir& directory = disk.identity->directory();
   if (!directory.identity_damage().empty())
     return do_without_log(disk, directory.identity_damage(), base::ExitCode::corrupt);
-  // Without a store, the log must not hand over all its entries: they may be many times the memory.
+  // Even if the store is lost, do not load every log entry, because the entries may be many times larger than the
+  // memory.
   const core::EntryId noted = repair::own_note(disk.identity->node(), disk.notes->acknowledged());
   const bool may_lack_store = disk.damaged_store || (disk.stored.is_zero() && disk.slots->installed());
   const core::Index keep_from = (may_lack_store ? std::max(noted.index, disk.stored) : disk.stored).next();
@@ -188,7 +192,8 @@ void mend_or_refuse(Disk& disk, Parting parting, const options::Options& options
     const bool is_whole = log.has_value();
     if (!log && parting.is_forced) log = disk.damaged_log->salvage.rest();
     const auto no_room = log ? take_new_log(disk, *log, options, store_options, sink) : std::nullopt;
-    // Only a member that stays among others has a repair that can wait for room.
+    // If the volume has no room for the new log, only a member that stays in a cluster with other members can postpone
+    // the repair. Any other member exits.
     if (no_room && (parting.is_forced || parting.is_copy || is_alone(disk, options))) throw base::FatalError(*no_room);
     if (is_whole && !no_room) disk.findings.push_back({repair::Part::log, sentence, true});
   }

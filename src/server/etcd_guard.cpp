@@ -16,7 +16,8 @@
 namespace whitewater::server {
 namespace {
 
-// Its reader has just seen etcd fail with "not a directory".
+// The content of the guard file `member`. It is written for an operator who has just seen etcd fail with "not a
+// directory".
 constexpr const char* guard_text =
     R"(This is the data directory of Whitewater. This file keeps etcd out, which would serve old data or none here.
 Do not delete it. Start Whitewater, or its program `etcd`. For a backup, use `etcdctl snapshot save`.
@@ -35,7 +36,8 @@ bool is_mount_point(const std::string& path) {
          (status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }
 
-// Also a link, whose target may be on a disk that is not mounted now.
+// Returns true if `path` exists and is not a regular file, so that it may be etcd's folder. A symbolic link counts too,
+// because its target may be on a disk that is not mounted now.
 bool may_be_of_etcd(const std::string& path) {
   struct stat status{};
   return ::lstat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode);
@@ -52,8 +54,10 @@ std::string obstacle_to_putting_away(const std::string& data_dir) {
          folder;
 }
 
-// 1. The file is written under the name that the folder gets. 2. The two exchange their names, so that etcd finds no
-// moment without a `member`. 3. The note says that a folder of that name is another one from now on.
+// Replaces etcd's folder with the guard file in three steps:
+// 1. Write the guard file under the name `member.imported`.
+// 2. Atomically swap the names of the file and the folder, so that `member` exists at every moment.
+// 3. Write the marker file, which records that any folder named `member` found from now on is not the imported one.
 void put_etcd_folder_away(const std::string& data_dir) {
   if (const std::string obstacle = obstacle_to_putting_away(data_dir); !obstacle.empty()) {
     throw base::FatalError(base::ExitCode::data_directory, obstacle);
@@ -62,7 +66,8 @@ void put_etcd_folder_away(const std::string& data_dir) {
   const std::string kept = data_dir + "/" + log::imported_folder_name;
   runtime::write_whole(data_dir, log::imported_folder_name, guard_text);
   if (::renameat2(AT_FDCWD, folder.c_str(), AT_FDCWD, kept.c_str(), RENAME_EXCHANGE) != 0) {
-    // Some file systems cannot exchange. There a crash may leave no `member`, which the next start makes.
+    // Some file systems do not support RENAME_EXCHANGE, so rename in separate steps. A crash in between may leave no
+    // `member`, and the next start then creates it.
     ::unlink(kept.c_str());
     if (::rename(folder.c_str(), kept.c_str()) != 0) {
       throw base::FatalError(base::ExitCode::disk, "cannot rename " + folder + ": " + std::strerror(errno));
@@ -74,7 +79,8 @@ void put_etcd_folder_away(const std::string& data_dir) {
 }
 
 void keep_etcd_out(const std::string& data_dir, base::LogSink& sink) {
-  if (log::holds_etcd_data(data_dir)) return;  // left by an earlier version; the start has warned of it
+  // An earlier version has left etcd's folder in place, and the startup code has already logged a warning about it.
+  if (log::holds_etcd_data(data_dir)) return;
   const std::string guard = data_dir + "/" + log::etcd_folder_name;
   const std::string note = data_dir + "/" + log::without_etcd_name;
   for (const char* empty_folder : {"/wal", "/snap", ""}) ::rmdir((guard + empty_folder).c_str());

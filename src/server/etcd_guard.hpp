@@ -1,6 +1,7 @@
-// Keeps a real etcd out of a member's data directory, by a file named `member` where etcd needs its folder. Without it
-// etcd would serve the data of before an import, or found an empty cluster, and a copy of member/snap/db would pass for
-// a backup. The caller holds the directory's lock. Blocks for a few syncs.
+// These functions keep a real etcd from starting in a member's data directory, by placing a regular file named `member`
+// where etcd expects its folder. Without that file, etcd would serve the data from before an import or bootstrap an
+// empty cluster, and a stale copy of member/snap/db could be mistaken for a backup. The caller must hold the
+// directory's lock. The functions block for a few disk syncs.
 #pragma once
 
 #include <string>
@@ -9,12 +10,14 @@
 
 namespace whitewater::server {
 
-// Why put_etcd_folder_away() would fail for good, with the way out; else empty.
+// Returns the reason why put_etcd_folder_away() cannot succeed, together with the remedy. Returns an empty string if
+// nothing prevents it.
 [[nodiscard]] std::string obstacle_to_putting_away(const std::string& data_dir);
-// etcd's folder becomes `member.imported`, and the file takes its name. May be repeated after a crash. Throws
-// FatalError.
+// Renames etcd's folder `member` to `member.imported`, and puts the guard file in its place. It is safe to call again
+// after a crash. Throws FatalError on failure.
 void put_etcd_folder_away(const std::string& data_dir);
-// At each start: makes the file if it is missing. A failure is a warning, because a member starts on a full volume.
+// Creates the guard file `member` if it is missing. Call this at every start. A failure only logs a warning, because a
+// member must be able to start on a full volume.
 void keep_etcd_out(const std::string& data_dir, base::LogSink& sink);
 
 }  // namespace whitewater::server

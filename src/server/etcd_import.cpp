@@ -23,9 +23,12 @@ void put_away_and_tell(const std::string& data_dir, base::LogSink& sink) {
       {{"files_of_etcd", data_dir + "/" + log::imported_folder_name}});
 }
 
-// 1. The store and the fingerprint are written while `restoring` exists. After a crash the import begins anew.
-// 2. `restoring` is removed. After a crash finish_import() goes on.
-// 3. etcd's folder is put away. Until then etcd's files are current, because this member serves only afterwards.
+// Imports etcd's data in three crash-safe steps:
+// 1. Write the store and the fingerprint of etcd's files while the marker `restoring` exists. After a crash here, the
+//    import starts over.
+// 2. Remove `restoring`. After a crash from here on, finish_import() completes the import.
+// 3. Rename etcd's folder. Until then etcd's files are still current, because this member starts serving only
+//    afterwards.
 void import_etcd(const std::string& data_dir, base::LogSink& sink) {
   const backup::EtcdDirectory etcd(data_dir);
   if (const std::string obstacle = obstacle_to_putting_away(data_dir); !obstacle.empty()) {
@@ -38,7 +41,8 @@ void import_etcd(const std::string& data_dir, base::LogSink& sink) {
     told_at = net::now();
     sink.info("server", std::string("importing: ") + step, {{"done_mib", done >> 20}, {"of_about_mib", total >> 20}});
   });
-  // Before the import counts, so that no crash lets it pass without them.
+  // Log the warnings before the import is committed, so that a crash cannot leave a completed import whose warnings
+  // were never logged.
   const backup::RestoreSummary& summary = restore.summary();
   for (const std::string& warning : summary.warnings) sink.warn("server", warning);
   if (etcd.has_v2_keys()) {
@@ -54,7 +58,8 @@ void import_etcd(const std::string& data_dir, base::LogSink& sink) {
     runtime::write_whole(data_dir, log::imported_name, backup::fingerprint_of_etcd_data(data_dir));
     target.finish();
   } catch (const base::FatalError&) {
-    // `target` removes the store, and the fingerprint alone would say that Whitewater's data was lost.
+    // Remove the fingerprint too. `target` deletes the unfinished store, and a fingerprint without a store would look
+    // as if Whitewater's data had been lost.
     runtime::remove_whole(data_dir, log::imported_name);
     throw;
   }
@@ -66,10 +71,11 @@ void import_etcd(const std::string& data_dir, base::LogSink& sink) {
   put_away_and_tell(data_dir, sink);
 }
 
-// etcd's folder is still in its place: after a crash, or after the import of an earlier version.
+// Completes an import whose data is written but which has not renamed etcd's folder yet. That state is left by a crash,
+// or by an import with an earlier version.
 void finish_import(const std::string& data_dir, base::LogSink& sink) {
   const base::UniqueFd lock = backup::lock_folder(data_dir);
-  if (!lock.is_open()) return;  // opening the directory says so
+  if (!lock.is_open()) return;  // If the directory cannot be locked, the later attempt to open it reports the error.
   const auto database = backup::lock_etcd_database(data_dir);
   const std::string imported = runtime::read_whole(data_dir + "/" + log::imported_name, fingerprint_bytes_max);
   if (!database || imported != backup::fingerprint_of_etcd_data(data_dir)) {
@@ -84,7 +90,8 @@ void finish_import(const std::string& data_dir, base::LogSink& sink) {
     put_away_and_tell(data_dir, sink);
   } catch (const base::FatalError& error) {
     if (!log::has_been_member(data_dir)) throw;
-    // It has served beside that folder before, and must start on a full volume too.
+    // Only warn, because this member has already served with etcd's folder in place, and it must be able to start on a
+    // full volume.
     sink.warn("server", data_dir + "/member is stale, and an etcd that is started here would serve it: " +
                             error.what() + ". Move that folder away, and restart this member");
   }

@@ -11,7 +11,8 @@
 namespace whitewater::server {
 namespace {
 
-// For an output of the log that stands still. After a failure other threads run on meanwhile, so that wait is short.
+// How long the process waits at exit for a stalled log output. The wait after a fatal failure is shorter, because the
+// other threads keep running during it.
 constexpr base::Duration last_lines_time = base::seconds(5);
 constexpr base::Duration failure_lines_time = base::seconds(1);
 
@@ -23,7 +24,8 @@ void print_assertion(const char* line) {
   (void)last_line_sink->flush(failure_lines_time);
 }
 
-// The runtime's handler writes to stderr itself. The alarm ends the process if that stands still.
+// Flushes the log and calls the C++ runtime's terminate handler. That handler writes directly to stderr, so an alarm
+// kills the process if the write hangs.
 void end_by_bug() {
   (void)last_line_sink->flush(failure_lines_time);
   ::alarm(1);
@@ -31,7 +33,8 @@ void end_by_bug() {
 }
 
 void end_by_failure() {
-  // A disk fails for all threads at once. The first one reports it, and the others wait here for the end.
+  // A disk failure hits all threads at once. The first thread reports it, and the others block on this mutex until the
+  // process exits.
   static std::mutex first;
   first.lock();
   try {
@@ -41,7 +44,8 @@ void end_by_failure() {
     (void)last_line_sink->flush(failure_lines_time);
     std::_Exit(code);
   } catch (const std::exception& error) {
-    // The lines of the runtime's handler have no priority in the journal.
+    // Under systemd, print the error here too, because the output of the C++ runtime's terminate handler has no
+    // priority in the journal.
     if (std::getenv("JOURNAL_STREAM") != nullptr)
       last_line_sink->write_to_stderr(std::string("whitewater: unexpected failure: ") + error.what() + "\n");
     end_by_bug();
@@ -60,7 +64,8 @@ int report_end(const base::FatalError& error, ProcessLogSink& sink) {
 }
 
 int end_with_last_lines(int code, ProcessLogSink& sink) {
-  // The C library would wait for a stuck file once more.
+  // If the log could not be flushed, skip the normal exit, in which the C library would block on the stalled file
+  // again.
   if (!sink.flush(last_lines_time)) std::_Exit(code);
   return code;
 }

@@ -1,8 +1,11 @@
-// How a FatalError ends a member. One that leaves a task cancels the others, and comes out of the reactor when they have
-// ended. That way is closed to one from a posted handler, a timer or another thread, which has no task, and to one from
-// the middle of the replica's work, after which no task may run. Those reach std::terminate. FailStop then writes the
-// same line and exits with the same code, but destroys nothing: to the disk that is a crash, which it is made to survive.
-// Owned by main, one at a time.
+// FailStop makes a member exit properly on a FatalError that no task can propagate. Normally a FatalError that escapes
+// a task cancels the other tasks, and is rethrown from the reactor once they have ended. That does not work for an
+// error from a posted handler, a timer or another thread, which have no task. Nor does it work for an error in the
+// middle of the replica's work, after which no task may run.
+//
+// Those errors reach std::terminate. FailStop then logs the same message and exits with the same code, but runs no
+// destructors. For the data on disk this is a crash, which the data is designed to survive. main() owns the object, and
+// only one may exist at a time.
 #pragma once
 
 #include "base/error.hpp"
@@ -10,14 +13,15 @@
 
 namespace whitewater::server {
 
-// Writes the member's last line, and returns its exit code.
+// Logs `error` as the member's last message, and returns the exit code for it.
 [[nodiscard]] int report_end(const base::FatalError& error, ProcessLogSink& sink);
-// Waits some seconds at most for the log's outputs, and returns `code`. If one stands still, it ends the process with that code.
+// Waits a few seconds at most for the log outputs to be flushed, and returns `code`. If an output is stalled, it exits
+// the process with `code` instead of returning.
 [[nodiscard]] int end_with_last_lines(int code, ProcessLogSink& sink);
 
 class FailStop {
  public:
-  // `sink` outlives it.
+  // `sink` must outlive this object.
   explicit FailStop(ProcessLogSink& sink);
   ~FailStop();
   FailStop(const FailStop&) = delete;

@@ -46,7 +46,7 @@ struct LogQueue::Shared {
   std::deque<std::string> lines{};
   std::size_t bytes = 0;
   std::uint64_t dropped = 0;
-  std::uint64_t untold = 0;  // of these, those that the output has not been told of
+  std::uint64_t untold = 0;  // The number of dropped lines that have not been reported in the output yet.
   bool is_writing = false;
   bool is_closed = false;
 };

@@ -1,5 +1,6 @@
-// LogQueue: the lines on their way to one output, and the thread that writes them. An output may stand still: a full pipe, a
-// hanging mount. Whoever logs never waits for it; lines that do not fit are dropped and counted. Owned by the ProcessLogSink; any thread.
+// LogQueue buffers the log lines for one output, and writes them on its own thread. An output may stall, for example on
+// a full pipe or a hanging mount. Code that logs never waits for it, because lines that do not fit are dropped and
+// counted. The ProcessLogSink owns the queue, and any thread may use it.
 #pragma once
 
 #include <cstdint>
@@ -15,17 +16,18 @@ class LogQueue {
  public:
   static constexpr std::size_t bytes_max = 1UL << 20;
 
-  // Both run on the queue's thread, which outlives the queue if its output stands still. `write` says whether the line has arrived.
-  // `tell_dropped` makes the line that stands in the place of so many.
+  // `write` writes one line, and returns whether it succeeded. `tell_dropped` returns the message that reports a number
+  // of dropped lines. Both callbacks run on the queue's thread, which outlives the queue if the output is stalled.
   LogQueue(std::function<bool(const std::string& line)> write,
            std::function<std::string(std::uint64_t lines)> tell_dropped);
   ~LogQueue();
   LogQueue(const LogQueue&) = delete;
   LogQueue& operator=(const LogQueue&) = delete;
 
-  // The oldest lines make room, so those that tell why the process ends always stay.
+  // Queues a line. If the queue is full, the oldest lines are dropped, so that the final lines that explain why the
+  // process exits are always kept.
   void push(std::string line);
-  // Waits until all lines are written. False: not within `limit`.
+  // Waits until all lines are written. Returns false if that takes longer than `limit`.
   bool flush(base::Duration limit);
   [[nodiscard]] std::uint64_t dropped_lines() const;
 

@@ -1,8 +1,10 @@
-// Makes a cluster of one of a member whose majority is gone for good. All its entries stay, also those that it does not
-// know to be committed, because any of them may have been acknowledged. Member and cluster get new ids, so the old
-// members cannot speak to it. It is asked for by the option force_new_cluster, or by `whitewater force-new-cluster`
-// beside the running member (runtime/new_cluster_files.hpp). A removed member may hold the last whole copy, so it can be
-// forced too, also after rejoin_removed has set its data aside.
+// These functions turn a member whose cluster has permanently lost its majority into a new single-member cluster. The
+// member keeps all its log entries, even those that it does not know to be committed, because any of them may have been
+// acknowledged. The member and the cluster get new ids, so that the old members cannot talk to it.
+//
+// The operator requests this with the option force_new_cluster, or by running `whitewater force-new-cluster` on the
+// machine of the running member (runtime/new_cluster_files.hpp). A removed member may hold the last intact copy of the
+// data, so it can be forced too, even after rejoin_removed has archived its data.
 #pragma once
 
 #include <optional>
@@ -15,18 +17,22 @@ namespace whitewater::server {
 
 struct Peering;
 
-// Before the disk is opened: a removed member's data has to stay in its place, whatever rejoin_removed says.
+// Returns true if a force-new-cluster is requested or in progress. Call this before the disk is opened. If it returns
+// true, a removed member's data must not be archived, even if rejoin_removed is set.
 [[nodiscard]] bool may_be_forced(const options::Options& options);
-// While the disk is opened. True: the option asks an empty member to go on with the data of the removed one before it, and
-// the disk has to be opened again.
+// Returns true if force_new_cluster is set on an empty member that has the archived data of its removed predecessor.
+// The member then continues with that data, and the caller must open the disk again. Call this while opening the disk.
 [[nodiscard]] bool maybe_return_to_removed(const Disk& disk, const options::Options& options, base::LogSink& sink);
-// While a damaged disk is opened: the member is to become a new cluster. From here on that is durable, if its store is whole.
+// Returns true if the member is to become a new cluster. If its store is intact, that decision is on disk when the
+// function returns. Call this while opening a damaged disk.
 [[nodiscard]] bool is_to_be_forced(Disk& disk, const options::Options& options, base::LogSink& sink);
-// While the disk is opened. What the member is to be renamed to, if that was asked for and is not done yet.
+// Returns the new ids of the member and its cluster, if a force-new-cluster was requested and is not complete yet. Call
+// this while opening the disk.
 [[nodiscard]] std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options::Options& options,
                                                                      base::LogSink& sink);
 
-// Waits for the command, and ends the run if it may be obeyed. Until cancelled.
+// Polls for a request from `whitewater force-new-cluster`. If the request is allowed, it ends the current run by
+// throwing DiskChanged, so that the member restarts as a new cluster. Otherwise it runs until it is cancelled.
 net::Awaitable<void> watch_for_new_cluster(Peering* peering);
 
 }  // namespace whitewater::server

@@ -28,7 +28,7 @@ void add_share_metrics(Parts& parts) {
                             [&parts] { return static_cast<double>(parts.context.clients.evictions().count); });
 }
 
-// Everybody may read the metrics, so no label names a prefix.
+// Registers the quota metrics. No label contains a key prefix, because anyone may read the metrics.
 void add_quota_metrics(Parts& parts) {
   const auto add = [&parts](auto read) {
     return [&parts, read] {
@@ -85,7 +85,7 @@ service::ServicesOptions services_options(Context& context) {
           .seed = context.run.value};
 }
 
-// The tasks that need a replica.
+// Starts the tasks that need a replica. It is called once the replica exists.
 void on_member(Parts& parts, const std::string& root_password) {
   net::TaskGroup& tasks = parts.context.tasks;
   parts.disk.log->on_write_latency(
@@ -123,7 +123,8 @@ PeeringHooks peering_hooks(Parts& parts, std::string root_password) {
 Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about, base::LogSink& sink)
     : config(watched), context(std::move(executor), watched.options(), std::move(about), sink) {
   const options::Options& options = context.options;
-  // Before the disk is touched, because it refuses a key that cannot be used.
+  // Build the service options before touching the disk, so that an unusable token key stops the start before anything
+  // is changed.
   const service::ServicesOptions of_services = services_options(context);
   if (!log::has_been_member(options.data_dir)) check_tls_files(options, sink);
   disk = open_disk(options, store_options(context),

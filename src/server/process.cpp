@@ -25,7 +25,8 @@ void end_on_signals() {
 void hold_hangups() {
   const sigset_t signals = hangup_alone();
   ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-  // For a thread that a library has started before main(). Linux keeps a blocked signal, even one that is ignored.
+  // Also ignore the signal, for threads that a library has started before main() and that therefore do not block it.
+  // Linux keeps a blocked signal pending even if it is ignored, so take_hangup() still sees it.
   std::signal(SIGHUP, SIG_IGN);
 }
 

@@ -12,9 +12,11 @@ constexpr base::Duration invited_poll_interval = base::milliseconds(20);
 constexpr base::Duration proof_poll_interval = base::milliseconds(5);
 constexpr base::Duration restart_poll_interval = base::milliseconds(20);
 constexpr const char* kept_place_reason = "member add, by command, before it runs";
-constexpr base::Duration steady_after = base::seconds(5);  // etcd's
+// How long a voter must have been connected to count as healthy in the strict reconfiguration check. The value is
+// etcd's.
+constexpr base::Duration steady_after = base::seconds(5);
 
-// This member, as it introduces itself.
+// Returns the description of this member that it sends to peers in a Hello message.
 founding::PeerInfo self_of(const Parts& parts) {
   founding::PeerInfo self;
   self.name = parts.context.options.name;
@@ -31,13 +33,15 @@ founding::PeerInfo self_of(const Parts& parts) {
   return self;
 }
 
-// No process answered there. Refusals of one that runs are errors of this program's own category.
+// Returns true if `error` means that no process answered at the address. A refusal from a running process has a code in
+// this program's own error category.
 bool is_nobody_there(boost::system::error_code error) {
   return error.category() != base::error_category() || error == base::Errc::timed_out ||
          error == base::Errc::connection_lost || error == base::Errc::dns_no_name;
 }
 
-// A member of an earlier version publishes nothing. It serves clients at its peer address.
+// Returns the name and URLs that `member` has published. A member that runs an earlier version publishes none, so the
+// fallback assumes that it serves clients at its peer address.
 cluster::MemberAttributes attributes_of(const Parts& parts, const core::Member& member) {
   if (const auto* row = parts.peering->member->attributes.table().find(member.id)) return *row;
   return {.id = member.id,
@@ -47,7 +51,7 @@ cluster::MemberAttributes attributes_of(const Parts& parts, const core::Member& 
           .client_urls = {member.name}};
 }
 
-// Another member has one of the addresses of `row`, or was added at one.
+// Returns true if another member uses one of the peer addresses in `row`, or was added to the cluster with one of them.
 bool is_taken(const Parts& parts, const cluster::MemberAttributes& row) {
   const auto is_of_row = [&](const std::string& url) {
     return base::names_address(row.peer_urls, base::address_of_url(url).value_or(""));
@@ -59,7 +63,8 @@ bool is_taken(const Parts& parts, const cluster::MemberAttributes& row) {
       });
 }
 
-// False if the URLs are too long with their schemes.
+// Sets the peer URLs of `row`, adding a scheme where one is missing. Returns false if the resulting URLs exceed the
+// length limits.
 bool set_peer_urls(cluster::MemberAttributes& row, const options::Options& options,
                    const std::vector<std::string>& urls) {
   row.peer_urls.clear();
@@ -118,7 +123,8 @@ net::Awaitable<std::vector<service::Member>> ProcessHost::members() {
   const core::Configuration& configuration = parts_.peering->member->replica.node().configuration();
   for (const core::Member& member : configuration.members()) {
     cluster::MemberAttributes row = attributes_of(parts_, member);
-    // etcd's tools would promote a member that is listed as a learner, or wait for ever for somebody to do so.
+    // A learner that will be promoted automatically is listed as a voter. Otherwise etcd's tools would try to promote
+    // it, or wait forever for its promotion.
     const bool is_to_vote = row.is_to_vote && parts_.context.options.manual_membership;
     members.push_back({member.id.value, std::move(row.name), std::move(row.peer_urls), std::move(row.client_urls),
                        configuration.is_learner(member.id) && !is_to_vote});
@@ -133,7 +139,8 @@ net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string addre
   cluster::MemberAttributes row{.id = base::NodeId(parts_.context.rng.next()),
                                 .is_to_vote = is_manual && !request.is_learner};
   if (!set_peer_urls(row, parts_.context.options, request.peer_urls)) co_return base::Errc::limit_exceeded;
-  // etcd's tools add a member before its host is up, and kubeadm waits only two seconds for the answer.
+  // With manual membership, add the member without contacting it. etcd's tools add a member before its host is up, and
+  // kubeadm waits only two seconds for the response.
   if (is_manual && !request.must_run) co_return co_await keep_place(std::move(row), std::move(address));
   const founding::PeerInfo self = self_of(parts_);
   const auto payload = co_await parts_.peering->peer_calls.exchange(
@@ -154,7 +161,8 @@ net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string addre
   co_return co_await wait_for_member(invited.node_id);
 }
 
-// The attributes go first, so that whichever member leads next knows that the place is kept, and whether it is to vote.
+// Adds a placeholder learner for a member that has not started yet. Its attributes are published first, so that any
+// later leader knows that the learner is a placeholder, and whether it should become a voter.
 net::Awaitable<base::Result<base::NodeId>> ProcessHost::keep_place(cluster::MemberAttributes row, std::string address) {
   co_await parts_.peering->member->attributes.publish(row);
   if (is_taken(parts_, row)) co_return base::Errc::member_exists;
@@ -179,7 +187,8 @@ net::Awaitable<base::Result<void>> ProcessHost::update_member(base::NodeId id, s
     co_await parts_.peering->member->attributes.publish(std::move(row));
     co_return base::Result<void>();
   }
-  // No process has the id of a kept place, so it may leave the configuration and come back.
+  // The member is a placeholder whose id no process uses yet, so its address can be changed by removing it and adding
+  // it again.
   const auto removed = co_await parts_.peering->member->replica.change(
       {{{core::ChangeKind::remove, {id, {}}}}, "member update, by command"});
   if (!removed) co_return removed;

@@ -5,7 +5,8 @@
 namespace whitewater::server {
 namespace {
 
-// For the answer to the last piece to leave.
+// The delay before the member switches to the restored store. It gives the response to the last uploaded piece time to
+// be sent.
 constexpr base::Duration switch_delay = base::milliseconds(100);
 
 api::Status refuse_piece(std::string why) { return {api::GrpcCode::failed_precondition, std::move(why)}; }

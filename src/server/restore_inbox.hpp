@@ -1,6 +1,6 @@
-// RestoreInbox: takes a restored store over the network while this member waits for one (await_restore). That is how a
-// backup gets into pods that cannot mount its volume. When the store is whole, the run ends and the process begins the
-// next one on it. Owned by Parts; the replica's thread.
+// RestoreInbox receives a restored store over the network while this member waits for one (the option await_restore).
+// This is how a backup gets into pods that cannot mount the backup's volume. When the store is complete, the member
+// restarts on it within the same process. Parts owns this object, and it runs on the replica's thread.
 #pragma once
 
 #include <memory>
@@ -17,11 +17,12 @@ namespace whitewater::server {
 
 class RestoreInbox {
  public:
-  // Both outlive it.
+  // `context` and `disk` must outlive this object.
   RestoreInbox(Context& context, Disk& disk) : context_(context), disk_(disk) {}
 
   [[nodiscard]] api::RestoreState state() const;
-  // The bytes of a backup::Restore from `offset` on. Offset 0 begins anew.
+  // Accepts the next piece of a backup::Restore byte stream, which starts at `offset`. An offset of 0 discards the
+  // earlier pieces and starts over.
   net::Awaitable<std::optional<api::Status>> take(std::uint64_t offset, std::string_view bytes);
 
  private:

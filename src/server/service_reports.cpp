@@ -25,7 +25,8 @@ bool passes_livez(const Facts& facts) {
 net::Awaitable<void> report_to_service_manager(Parts* parts) {
   if (!has_service_manager()) co_return;
   ServiceReports reports(notify_systemd, watchdog_limit());
-  // From STOPPING=1 on, the manager's time-out for a stop applies.
+  // Stop reporting when the shutdown begins. Once STOPPING=1 is sent, systemd's stop timeout applies instead of the
+  // watchdog.
   while (!parts->context.condition.is_stopping) {
     const Facts facts = facts_of(*parts);
     reports.look(net::now(), service_status_of(facts), passes_livez(facts));

@@ -1,4 +1,5 @@
-// Gives a standby::Member what it needs of the process, and its metrics. The replica's thread.
+// These functions connect a standby::Member to the rest of the process, and register its metrics. They run on the
+// replica's thread.
 #pragma once
 
 #include <memory>
@@ -9,9 +10,9 @@ namespace whitewater::server {
 
 struct Parts;
 
-// There is a replica.
+// Creates the component that follows a source cluster. The replica must already exist.
 [[nodiscard]] std::unique_ptr<standby::Member> make_standby(Parts& parts);
-// Also before there is a replica.
+// Returns the member's standby status. It may be called before the replica exists.
 [[nodiscard]] status::StandbyReport standby_report(const Parts& parts);
 void add_standby_metrics(Parts& parts);
 

@@ -20,10 +20,11 @@ using base::microseconds;
 constexpr int pings_per_limit = 4;
 constexpr microseconds look_interval_min = base::milliseconds(10);
 constexpr microseconds look_interval_max = base::milliseconds(250);
-// systemd ignores a message of more than 4 KiB.
+// The status text is truncated to this size, because systemd ignores a message of more than 4 KiB.
 constexpr std::size_t status_bytes_max = 1024;
 
-// The manager's queue may be full for a moment, and without this message it would kill the member.
+// Disables systemd's watchdog, and retries for up to a second. systemd's queue may be full for a moment, and if this
+// message were lost, systemd would kill the member.
 void switch_watchdog_off(const ServiceReports::Send& send, microseconds limit) {
   constexpr int attempts = 100;
   if (limit == microseconds(0)) return;
@@ -58,10 +59,11 @@ bool notify_systemd(std::string_view state) {
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   if (path.size() >= sizeof address.sun_path) return false;
   path.copy(address.sun_path, path.size());
-  if (path.starts_with('@')) address.sun_path[0] = '\0';  // the abstract namespace
+  // A leading '@' denotes a socket in Linux's abstract namespace.
+  if (path.starts_with('@')) address.sun_path[0] = '\0';
   const int socket = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   if (socket < 0) return false;
-  // A line break would begin another assignment.
+  // Send only the first line, because systemd would read a second line as another variable assignment.
   state = state.substr(0, state.find('\n'));
   const auto sent =
       ::sendto(socket, state.data(), state.size(), MSG_NOSIGNAL, reinterpret_cast<const sockaddr*>(&address),
@@ -87,7 +89,8 @@ base::Duration ServiceReports::look_interval() const {
 
 void ServiceReports::look(base::Instant now, std::string status, bool is_alive) {
   if (status.size() > status_bytes_max) status.resize(status_bytes_max);
-  // systemd ignores a text that is not UTF-8, and a line break would begin another assignment.
+  // Replace everything but printable ASCII. systemd ignores text that is not valid UTF-8, and would read a line break
+  // as the start of another assignment.
   std::ranges::replace_if(status, [](char c) { return c < ' ' || c > '~'; }, '?');
   if (status != status_ && send_("STATUS=" + status)) status_ = std::move(status);
   if (limit_ == microseconds(0)) return;

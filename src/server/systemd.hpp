@@ -1,5 +1,5 @@
-// Tells a service manager the state of this process, by the protocol of sd_notify(3): one datagram to the socket that
-// NOTIFY_SOCKET names. Does nothing without that variable.
+// Reports the state of this process to a service manager with the sd_notify(3) protocol. Each message is one datagram
+// to the socket in NOTIFY_SOCKET. If that variable is not set, nothing is sent.
 #pragma once
 
 #include <chrono>
@@ -12,23 +12,27 @@
 
 namespace whitewater::server {
 
-// `state`: one assignment, such as "READY=1". Never waits. False: there is a manager, and it has not got the message.
+// Sends one assignment, such as "READY=1", to the service manager without blocking. Returns false if there is a service
+// manager and the message could not be sent.
 bool notify_systemd(std::string_view state);
 [[nodiscard]] bool has_service_manager();
-// Within this time the manager expects each WATCHDOG=1 of this process. Zero: it expects none.
+// Returns the time within which the service manager expects each WATCHDOG=1 from this process, or zero if the watchdog
+// is disabled.
 [[nodiscard]] std::chrono::microseconds watchdog_limit();
 
-// The status text and the watchdog of one run of a member. Opening and closing the disk block the reactor for as long as they
-// take, so the watchdog is on only from the first look() until the destruction (hazard S191). A message that does not
-// arrive is sent again.
+// ServiceReports sends systemd the status text and the watchdog pings for one run of a member. Opening and closing the
+// disk block the reactor for an unbounded time. The watchdog is therefore enabled only from the first look() until this
+// object is destroyed, so that systemd does not kill a busy member (hazard S191). A message that could not be sent is
+// retried.
 class ServiceReports {
  public:
   using Send = std::function<bool(std::string_view state)>;
 
-  // Before the disk is opened. Like the destructor, it waits up to a second for a manager whose queue is full.
+  // Disables the watchdog and reports that the disk is being opened. Call this before opening the disk. Like the
+  // destructor, it waits up to a second if the service manager's queue is full.
   static void report_opening(const Send& send, std::chrono::microseconds limit);
 
-  // `limit`: watchdog_limit().
+  // Pass the result of watchdog_limit() as `limit`.
   ServiceReports(Send send, std::chrono::microseconds limit) : send_(std::move(send)), limit_(limit) {}
   ~ServiceReports();
   ServiceReports(const ServiceReports&) = delete;
@@ -45,8 +49,9 @@ class ServiceReports {
   std::string status_;
 };
 
-// EX_TEMPFAIL, in the place of ExitCode::superseded where the next start mends the matter. A unit must not restart after
-// that code, because a member that a newer run has superseded would then supersede that one.
+// The exit code (EX_TEMPFAIL) that replaces ExitCode::superseded when a restart solves the problem, as for a removed
+// member that will rejoin. A systemd unit must not restart after ExitCode::superseded, because a member that a newer
+// run has superseded would then supersede that run in turn.
 inline constexpr int exit_code_start_again = 75;
 
 }  // namespace whitewater::server

@@ -1,4 +1,4 @@
-// The TLS files that the options name, for clients and for members.
+// Loads the TLS files that the options specify, for client connections and for connections between members.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,8 @@
 
 namespace whitewater::server {
 
-// Each returns null if the options name no such files, and throws FatalError(usage) with the cause if they are not usable.
+// These two functions load the TLS files for clients and for members. Each returns null if the options specify no such
+// files, and throws FatalError(usage) with the cause if the files are not usable.
 [[nodiscard]] std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, base::LogSink& sink);
 [[nodiscard]] std::unique_ptr<WatchedTls> watch_member_tls(const options::Options& options,
                                                            const net::MemberNames& names, base::LogSink& sink);

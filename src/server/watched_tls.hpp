@@ -1,7 +1,9 @@
-// WatchedTls: the TLS of clients or of members, from the files that the options name. Takes over a file that has changed
-// for new and open connections, and goes on with what it has while the new ones are not usable: a mounted secret
-// changes file by file. Owned by the Frontend or the MemberGate; the replica's thread. A thread of its own reads and parses
-// the files: a large bundle of authorities takes a good part of an election time-out.
+// WatchedTls holds the TLS context for either clients or members, and reloads it when the configured files change. The
+// new files apply to both new and open connections. While they are unusable, the previous context stays in effect,
+// because a mounted secret is updated one file at a time.
+//
+// The Frontend or the MemberGate owns this object, and it runs on the replica's thread. A worker thread reads and
+// parses the files, because a large CA bundle can take a good part of an election timeout.
 #pragma once
 
 #include <functional>
@@ -17,21 +19,24 @@
 
 namespace whitewater::server {
 
-// `who` is "clients" or "members". Says nothing of no connection.
+// Logs and counts connections that are being closed because their credentials are no longer trusted. `who` is "clients"
+// or "members". Nothing is logged if `connections` is zero.
 void log_withdrawn(const std::string& who, std::size_t connections, base::LogSink& sink);
 
 class WatchedTls {
  public:
-  // Called on any thread.
+  // Builds a TLS context from the contents of the files. It may be called on any thread.
   using Make = std::function<net::TlsContext(const net::TlsTexts&)>;
 
-  // `who` is "clients" or "members". FatalError(usage) with the cause when the files are not usable.
+  // Loads the files, and throws FatalError(usage) with the cause if they are not usable. `who` is "clients" or
+  // "members".
   WatchedTls(std::string who, options::TlsFiles files, Make make, base::LogSink& sink);
 
-  // Once a second, until cancelled: reads them again, and ends the connections that they do not trust.
+  // Rereads the TLS files once a second, and closes the connections that the current files no longer trust. It runs
+  // until it is cancelled.
   net::Awaitable<void> run();
   [[nodiscard]] const net::SharedContext& context() const { return in_force_.context; }
-  // After each look at the files.
+  // Sets a callback that is called after each periodic check of the files.
   void on_look_call(std::function<void(bool has_new_context)> call) { on_look_ = std::move(call); }
   [[nodiscard]] status::DoctorInput::Certificate state() const {
     return {in_force_.expires_unix_s, problem_, in_force_.warning};
@@ -40,7 +45,7 @@ class WatchedTls {
  private:
   // Reads the files, and parses them into `found_` if they have changed. Runs on the worker, while run() waits for it.
   void read();
-  // False: the files are as they were.
+  // Puts the context that read() has built into effect, if it is usable. Returns false if the files have not changed.
   bool take_found();
   void log_change();
 
@@ -48,7 +53,7 @@ class WatchedTls {
   options::TlsFiles files_;
   Make make_;
   base::LogSink& sink_;
-  net::TlsTexts texts_;  // as found last, usable or not
+  net::TlsTexts texts_;  // The contents of the files at the last read, whether or not they were usable.
   std::optional<net::TlsContext> found_;
   net::TlsContext in_force_;
   std::function<void(bool)> on_look_;

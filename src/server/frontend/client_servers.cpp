@@ -7,7 +7,7 @@
 namespace whitewater::server {
 namespace {
 
-// A connection that is in use has a call more often than this.
+// A connection counts as idle, and may be closed to make room, if it has had no call for this long.
 constexpr base::Duration idle_time_min = base::seconds(5);
 constexpr std::size_t idle_ended_at_once_max = 128;
 
@@ -23,7 +23,8 @@ net::HttpServerOptions http_options(Context& context) {
   return http;
 }
 
-// What a call may send before there is memory for its message. A larger window saves a large request one round trip.
+// Returns the initial HTTP/2 stream window, which is how much a call may send before memory is reserved for its
+// message. A larger window saves a large request one round trip.
 std::uint32_t stream_window_bytes(const Context& context) {
   return static_cast<std::uint32_t>(
       std::clamp<std::size_t>(context.budget.bodies.guaranteed_bytes / 64, 64UL << 10, 1UL << 20));

@@ -1,5 +1,5 @@
-// ClientServers: the servers of HTTP/1.1 and HTTP/2 of one thread, with their gateways. The replica's thread has one set,
-// and so has each network thread. All sets count in the same shares of the memory.
+// ClientServers bundles the HTTP/1.1 and HTTP/2 servers of one thread with their gateways. The replica's thread has one
+// instance, and so does each network thread. All instances share the same memory budgets.
 #pragma once
 
 #include "gateway/grpc/gateway.hpp"
@@ -10,14 +10,18 @@
 namespace whitewater::server {
 
 struct ClientServers {
-  // Reads `context` only here. `watchdog` is that of `executor`'s thread; all outlive it.
+  // All reference arguments must outlive this object. `context` is read only in the constructor. `watchdog` must be the
+  // one that runs on the thread of `executor`.
   ClientServers(Context& context, const net::Executor& executor, net::Watchdog& watchdog, service::Boundary& services);
 
-  // While connections or their memory are short, clients that stand still give way. With `ends_idle`, some connections that nobody uses make room for new ones.
+  // Frees resources by closing the connections of stalled clients. Call this while connections or their memory are
+  // short. With `ends_idle`, it also closes some idle connections to make room for new ones.
   void make_room(bool ends_idle);
-  // Answers tell their clients to go elsewhere. A sick member says so only in HTTP/1.1.
+  // While `is_draining` is true, the responses of both protocols tell clients to disconnect. `closes_after_answers`,
+  // which a sick member sets, has that effect only for HTTP/1.1.
   void set_draining(bool is_draining, bool closes_after_answers);
-  // Of both protocols, but for the counts of requests. Any thread.
+  // Returns the counters of HTTP/1.1 and HTTP/2 added together, except that the request counts cover only HTTP/1.1. Any
+  // thread may call this.
   [[nodiscard]] net::HttpServerCounters traffic() const;
 
   gateway::HttpGateway json;

@@ -20,10 +20,12 @@ constexpr base::Duration silence_poll_interval = base::milliseconds(5);
 constexpr base::Duration catch_up_poll_interval = base::milliseconds(20);
 constexpr base::Duration damage_poll_interval = base::milliseconds(100);
 constexpr base::Duration last_answer_time = base::milliseconds(250);
-// A client that has just connected sends its first request at once, unless its machine is busy.
+// How long a shutdown waits for the first request on a new connection. A client normally sends it at once, but its
+// machine may be busy.
 constexpr base::Duration first_request_time = base::seconds(2);
 constexpr base::Duration overload_look_interval = base::milliseconds(200);
-// Longer than stalled clients may hold memory, so that only what the member cannot mend makes it unready.
+// The member reports overload only after its memory has been exhausted for this long. Stalled clients are disconnected
+// sooner, so only a shortage that the member cannot resolve makes it unready.
 constexpr base::Duration overload_time_min = base::seconds(3);
 constexpr base::Duration eviction_report_time = base::seconds(600);
 
@@ -38,7 +40,8 @@ net::Page page_of(bool accepts_plain_peers, std::string_view method, std::string
   return is_of_members ? net::Page::of_members : net::Page::other;
 }
 
-// An operator needs the metrics, `doctor`, `top` and the cluster page most when clients have taken every connection.
+// Returns true for the requests that are served even when clients have used up all connections. That is when an
+// operator most needs the probes, the metrics, `doctor`, `top` and the cluster's web page.
 bool is_probe(std::string_view method, std::string_view target) {
   return status::parse_probe(method, target).has_value() || target == status::own_row_target || target == "/ui" ||
          target.starts_with("/ui/") ||
@@ -46,7 +49,8 @@ bool is_probe(std::string_view method, std::string_view target) {
                           status::DoorPage, status::TopPage, status::StandbyPage>(status::route(method, target, {}));
 }
 
-// What the runbooks of a full member call, by `whitewater` or by etcdctl.
+// Returns true for the methods that an operator calls, with `whitewater` or etcdctl, when following the runbooks for a
+// full member.
 bool is_curing_method(std::string_view name) {
   static constexpr std::array<std::string_view, 8> names{
       "/etcdserverpb.KV/DeleteRange",     "/etcdserverpb.KV/Compact",        "/etcdserverpb.Lease/LeaseRevoke",
@@ -85,7 +89,8 @@ Frontend::Frontend(Context& context, base::NodeId node, service::Services& servi
                                               net::ListenerHandlers{members, &servers_.http, &servers_.http2},
                                               context.sink, listener_options());
   etcd_port_ = report_listener(*listener_, context.sink);
-  // The finding would send etcd's clients to the members' address.
+  // With separate ports, suppress the `doctor` finding about etcd's port, because it would advise sending etcd's
+  // clients to the peer address.
   if (context.options.separate_ports) etcd_port_.reason.clear();
   local_door_ = std::make_unique<net::LocalDoor>(context.executor, node, servers_.http, context.sink);
   make_threads(services);
@@ -143,7 +148,8 @@ net::HttpServerCounters Frontend::traffic() const {
   return sum;
 }
 
-// Also those that have left the listener and have not reached a server yet. No other count holds them.
+// Returns the number of connections that were passed to the network threads. It includes those that have left the
+// listener but not reached a server yet, which no other counter covers.
 std::size_t Frontend::connections_of_threads() const {
   std::size_t sum = 0;
   for (const auto& thread : threads_) sum += thread->connections();
@@ -154,7 +160,8 @@ net::ListenerOptions Frontend::listener_options() {
   net::ListenerOptions listener;
   listener.client_connections_max = context_.options.max_connections;
   listener.clients = &context_.clients;
-  // When a member has ended, its clients come to another one at once, and their first bytes a little later.
+  // Allow many connections whose protocol is not known yet. When a member fails, all its clients connect to another
+  // member at once, and send their first bytes a little later.
   listener.unsniffed_connections_max = std::max<std::size_t>(
       listener.unsniffed_connections_max,
       std::min(context_.options.max_connections / 4, context_.budget.reserve_bytes / silent_connection_bytes));
@@ -180,8 +187,9 @@ void Frontend::start() {
   if (client_tls_) context_.tasks.spawn(client_tls_->run());
 }
 
-// etcd's Go client gives every member that has answered its connection a share of the calls, whatever becomes of them. A
-// member that has caught up once goes on serving without a leader, as etcd's do: its store is of use for serializable reads.
+// Holds back new HTTP/2 connections while this member cannot serve clients. etcd's Go client sends a share of its calls
+// to every member that has completed the connection handshake, even if those calls fail. A member that has caught up
+// once keeps serving without a leader, as etcd does, because its store can still answer serializable reads.
 net::Awaitable<void> Frontend::keep_channels_away() {
   using net::Hold;
   for (Hold hold = Hold::all;;
@@ -191,7 +199,8 @@ net::Awaitable<void> Frontend::keep_channels_away() {
     Hold wanted = services_.answers_only_operators() ? Hold::all_but_questions : Hold::all;
     if (services_.guard().serves_clients()) wanted = Hold::none;
     if (wanted == hold) continue;
-    // Channels that are connected already are told to connect anew, and are then held like the others.
+    // Clients that are already connected are told to reconnect, so that their new connections are held back like all
+    // others.
     const bool sends_away = hold == Hold::none && has_ended_streams && !is_draining_;
     if (wanted == Hold::none) context_.reconnects.end_all(net::now());
     hold = wanted;
@@ -261,12 +270,13 @@ net::Awaitable<bool> Frontend::finish_requests(base::Duration limit, std::size_t
                                                std::function<void()> end_waits) {
   const base::Instant give_up = net::now() + limit;
   listener_->stop_accepting();
-  // Wait for up to 250 ms: a busy client sends one more request in this time, and the answer tells it to disconnect.
-  // Only idle connections are cut.
+  // Wait up to 250 ms before closing idle connections. A busy client sends another request in that time, and the
+  // response tells it to disconnect. So only connections that are really idle are closed.
   (void)co_await net::with_timeout(wait_answered(staying), std::min<base::Duration>(limit, last_answer_time));
   at_all_servers([](ClientServers& servers) { servers.http.end_idle(); });
   end_waits();
-  // No request may begin after this function: a removed member gets no results for the proposals that it forwards.
+  // Wait briefly for connections that have sent nothing yet, and then close them. No request may start after this
+  // function returns, because a removed member gets no results for the proposals that it forwards.
   const base::Instant heard_by = net::now() + std::min<base::Duration>(limit / 2, first_request_time);
   while (listener_->has_silent() && net::now() < heard_by) co_await net::sleep_for(silence_poll_interval);
   listener_->end_silent();
@@ -276,7 +286,8 @@ net::Awaitable<bool> Frontend::finish_requests(base::Duration limit, std::size_t
   co_return (co_await net::with_timeout(wait_drained(staying), remaining)).has_value();
 }
 
-// Waits until no more clients of HTTP/1.1 than `staying` are connected, but for new ones that have not sent anything.
+// Waits until at most `staying` HTTP/1.1 clients are connected. New connections that have not sent anything yet are not
+// counted.
 net::Awaitable<base::Result<void>> Frontend::wait_answered(std::size_t staying) {
   co_await servers_.http.drained(staying);
   while (http_counters().open_connections > staying) co_await net::sleep_for(silence_poll_interval);
@@ -309,7 +320,7 @@ void Frontend::add_facts(status::DoctorInput& facts) const {
                                          .has_member_tls = gate_.tls() != nullptr,
                                          .accepts_plain_peers = gate_.may_dial_plain()};
   for (const net::ListenAddress& address : listener_->addresses()) {
-    // A socket file is guarded by its permissions.
+    // A Unix socket does not count as an open plain-text listener, because its file permissions protect it.
     const bool is_plain =
         net::plain_clients_of(address.policy) != net::PlainText::of_nobody && address.socket_file.empty();
     facts.listeners.push_back(

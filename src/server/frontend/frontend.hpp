@@ -1,5 +1,6 @@
-// Frontend: where connections come in: the addresses and who gets in at each, the clients' TLS, and the threads that serve
-// the clients. It reaches the services by their boundary alone, and passes other members on. The replica's thread.
+// Frontend accepts all incoming connections. It owns the listen addresses with their access rules, the TLS context for
+// clients, and the threads that serve clients. Client calls reach the services only through service::Boundary, and
+// connections from other members are passed on to the peer handler. It runs on the replica's thread.
 #pragma once
 
 #include <atomic>
@@ -19,37 +20,41 @@ namespace whitewater::server {
 
 class Frontend {
  public:
-  // Binds the addresses. `members` takes the connections of other members; all outlive it. Throws FatalError for an
-  // address or a certificate that cannot be used.
+  // Binds the listen addresses. `members` handles the connections from other members. All arguments must outlive this
+  // object. Throws FatalError if an address or a certificate cannot be used.
   Frontend(Context& context, base::NodeId node, service::Services& services, const net::PeerGate& gate,
            net::StreamHandler* members);
   Frontend(const Frontend&) = delete;
   Frontend& operator=(const Frontend&) = delete;
 
-  // Accepts and serves, in the context's tasks.
+  // Starts accepting and serving connections, with tasks in the context's task group.
   void start();
-  // Keeps overload() up to date, and takes memory back from connections, until cancelled.
+  // Periodically updates overload() and reclaims memory from connections. It runs until it is cancelled.
   net::Awaitable<void> watch_overload();
 
-  // Answers tell their clients to go elsewhere.
+  // Starts or stops draining. While the member drains, its responses tell clients to disconnect and use another member.
   void set_draining(bool is_draining);
-  // While draining: accepts no more, and waits for the requests that are running, but for `staying` of them. `end_waits` ends those that
-  // wait for other clients. False: some did not finish within `limit`.
+  // Stops accepting connections, and waits until at most `staying` requests are still running. Call this while
+  // draining. The callback `end_waits` must cancel the requests that wait for other clients, such as lock requests.
+  // Returns false if the requests do not finish within `limit`.
   net::Awaitable<bool> finish_requests(base::Duration limit, std::size_t staying, std::function<void()> end_waits);
-  // Until no more connections than `staying` are left.
+  // Waits until at most `staying` client connections are left.
   net::Awaitable<base::Result<void>> wait_drained(std::size_t staying);
 
   [[nodiscard]] net::Listener& listener() { return *listener_; }
-  // Of all threads together: of HTTP/1.1, and of both protocols.
+  // Both functions return counters summed over all threads. http_counters() covers HTTP/1.1, and traffic() covers both
+  // HTTP/1.1 and HTTP/2.
   [[nodiscard]] net::HttpServerCounters http_counters() const;
   [[nodiscard]] net::HttpServerCounters traffic() const;
-  // Null unless the options name a certificate.
+  // Returns the TLS state for client connections, or null if the options specify no certificate.
   [[nodiscard]] const WatchedTls* client_tls() const { return client_tls_.get(); }
-  // As status::HealthInput has it.
+  // Returns the reason why the member is overloaded, or an empty string if it is not. The text goes into
+  // status::HealthInput.
   [[nodiscard]] const std::string& overload() const { return overload_; }
-  // Clients on other machines get in without a certificate.
+  // Returns true if clients on other machines can connect without a certificate.
   [[nodiscard]] bool admits_strangers() const;
-  // Of the clients, their certificate, and who gets in at each address.
+  // Adds the facts that `doctor` needs about the clients, the certificate for client connections, and the access rules
+  // of each listen address.
   void add_facts(status::DoctorInput& facts) const;
 
  private:
@@ -58,7 +63,7 @@ class Frontend {
   net::Awaitable<void> keep_channels_away();
   void divert_clients();
   void move_client(net::MovedConnection connection);
-  // Has each thread do this with its servers.
+  // Runs `work` on the replica's thread and on every network thread, each time with that thread's servers.
   void at_all_servers(const std::function<void(ClientServers&)>& work);
   net::Awaitable<base::Result<void>> wait_answered(std::size_t staying);
   [[nodiscard]] std::size_t connections_of_threads() const;
@@ -70,15 +75,18 @@ class Frontend {
   const net::PeerGate& gate_;
   net::OperatorReserve reserve_;
   std::unique_ptr<WatchedTls> client_tls_;
-  std::atomic<bool> accepts_plain_peers_ = false;  // the gate's word, for the network threads
-  ClientServers servers_;                          // with network threads: for members and the local door alone
+  // A copy of gate_.may_dial_plain() that the network threads can read.
+  std::atomic<bool> accepts_plain_peers_ = false;
+  // The servers of the replica's thread. If there are network threads, these serve only other members and the local
+  // Unix socket.
+  ClientServers servers_;
   std::unique_ptr<net::Listener> listener_;
   status::DoctorInput::EtcdPort etcd_port_;
   std::unique_ptr<net::LocalDoor> local_door_;
   std::vector<std::unique_ptr<NetworkThread>> threads_;
   std::string overload_;
   bool is_draining_ = false;
-  bool closes_after_answers_ = false;  // the member is sick, and asks its HTTP/1.1 clients to reconnect
+  bool closes_after_answers_ = false;  // True while the member is sick and asks its HTTP/1.1 clients to reconnect.
 };
 
 }  // namespace whitewater::server

@@ -1,6 +1,7 @@
-// NetworkThread: a thread with a reactor of its own that serves clients' connections: TLS, HTTP, the codecs, and the values
-// of long ranges. Its calls cross to the replica's thread in batches. Owned by the Frontend, and called on the replica's
-// thread. It has no part in Raft: the connections of members stay where the replica is.
+// NetworkThread is a thread with its own reactor that serves client connections. It handles TLS, HTTP and message
+// encoding, and reads the values of long ranges. It passes the calls to the replica's thread in batches. It plays no
+// part in Raft, because the connections between members stay on the replica's thread. The Frontend owns this object,
+// and calls it on the replica's thread.
 #pragma once
 
 #include <exception>
@@ -18,26 +19,28 @@ namespace whitewater::server {
 
 class NetworkThread {
  public:
-  // All outlive it. `tls` is null without TLS, and else of net::for_another_thread(). Throws boost::system::system_error when the
-  // kernel refuses the reactor.
+  // All reference arguments must outlive this object. `tls` must be a result of net::for_another_thread(), or null
+  // without TLS. Throws boost::system::system_error if the kernel refuses to create the reactor.
   NetworkThread(Context& context, service::Boundary& services, net::ListenerOptions options,
                 net::ListenerCounters& counters, net::SharedContext tls);
-  // After the replica's tasks have ended. Closes the connections, and waits for the thread.
+  // Closes the connections and joins the thread. The replica's tasks must have ended before.
   ~NetworkThread();
   NetworkThread(const NetworkThread&) = delete;
   NetworkThread& operator=(const NetworkThread&) = delete;
 
-  // Starts the thread, and throws what ends it. Until cancelled.
+  // Starts the thread, and then waits until this task is cancelled. If the thread fails, its exception is rethrown
+  // here.
   net::Awaitable<void> run(std::size_t number);
 
   void take_over(net::MovedConnection connection);
-  // Has the thread do this, after all that it was given before.
+  // Runs `work` on the network thread, after all work that was sent to the thread earlier.
   void at_servers(std::function<void(ClientServers&)> work);
   void end_silent();
-  // As TlsReview::step; `tls` is null when the files are as they were.
+  // Makes the thread run TlsReview::step, which closes connections that are no longer trusted. `tls` is the new TLS
+  // context, or null if the TLS files have not changed.
   void review_tls(net::SharedContext tls);
 
-  // Those that it was given, and that have not ended.
+  // Returns the number of connections that were passed to this thread and are still open.
   [[nodiscard]] std::size_t connections() const { return connections_; }
   [[nodiscard]] const net::HttpServerCounters& http_counters() const { return servers_.http.counters(); }
   [[nodiscard]] net::HttpServerCounters traffic() const { return servers_.traffic(); }
@@ -54,7 +57,7 @@ class NetworkThread {
   std::shared_ptr<net::Mailbox> to_replica_;
   base::SharedCount connections_;
 
-  // Of the thread.
+  // The following fields belong to the network thread.
   net::Watchdog watchdog_;
   net::SharedContext tls_;
   net::TlsReview review_;
@@ -63,7 +66,7 @@ class NetworkThread {
   net::Reception reception_;
   net::TaskGroup tasks_;
 
-  // Of the replica's thread.
+  // The following fields belong to the replica's thread.
   std::exception_ptr failure_;
   net::Event has_failed_;
   std::thread thread_;

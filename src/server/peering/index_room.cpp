@@ -6,7 +6,8 @@ namespace whitewater::server {
 namespace {
 
 constexpr base::Duration division_interval = base::milliseconds(100);
-// A notice runs out by itself, so a member that ends or is cut off stops no writes.
+// How long a peer's notice that its index is full stays in effect. It expires so that a member that exits or is
+// partitioned does not block writes.
 constexpr base::Duration notice_lifetime = base::seconds(2);
 constexpr base::Duration notice_timeout = base::milliseconds(500);
 
@@ -22,7 +23,8 @@ net::Awaitable<void> IndexRoom::divide() {
   Context& context = peering_.context;
   runtime::ReplicaLoop& replica = peering_.member->replica;
   while (true) {
-    // Counting the modest connections takes a look at each. It makes no difference while all fit the smallest pool.
+    // modest_bytes() iterates over all connections, so call it only if they need more than the minimum pool. Below that
+    // size its result makes no difference.
     const bool may_need_loan =
         options::pool_for_connections(context.budget, context.clients.held_bytes()) > context.budget.pool_bytes_min;
     division_ = options::divide_memory(context.budget, division_, replica.store().index_bytes(),

@@ -1,6 +1,7 @@
-// IndexRoom: divides the memory between the index of the keys and the clients' pool as both grow. Where connections keep
-// the index from its whole share and it is full, the other members are told to refuse writes too: this member has to apply
-// what they take, and could make room only by closing connections. Owned by the Parts; the replica's thread.
+// IndexRoom divides the memory between the key index and the pool for client connections as both grow. If the index is
+// full because connections hold part of its budget, IndexRoom asks the other members to refuse writes too. This member
+// has to apply whatever they accept, and could make room only by closing connections. Parts owns this object, and it
+// runs on the replica's thread.
 #pragma once
 
 #include <string>
@@ -13,17 +14,18 @@ namespace whitewater::server {
 
 class IndexRoom {
  public:
-  // `peering` outlives it.
+  // `peering` must outlive this object.
   explicit IndexRoom(Peering& peering);
 
-  // Both need a replica, and run until cancelled.
+  // divide() periodically recomputes the memory division, and tell_others() notifies the other members while the index
+  // is full. Both tasks need a replica, and run until they are cancelled.
   net::Awaitable<void> divide();
   net::Awaitable<void> tell_others();
-  // The handler of rpc::index_full.
+  // Handles rpc::index_full, by which another member reports that its key index is full.
   net::Awaitable<std::string> answer(rpc::Request request);
 
   [[nodiscard]] std::size_t bytes_max() const { return division_.index_bytes_max; }
-  // The name of another member whose index is full; empty: there is none.
+  // Returns the name of another member whose key index is full, or an empty string if there is none.
   [[nodiscard]] std::string full_member() const;
 
  private:

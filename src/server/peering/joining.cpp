@@ -23,12 +23,13 @@ constexpr base::Duration ask_replicas_max = base::seconds(10);
 constexpr base::Duration watch_replicas_interval = base::seconds(30);
 constexpr base::Duration rivals_wait_max = base::seconds(3);
 constexpr base::Duration rivals_poll_interval = base::milliseconds(5);
-// The time of a founding is in whole seconds, and up to two behind. A cluster whose revision follows from it hands out
-// none for that long, so that its successor gets a later time.
+// The recorded bootstrap time is in whole seconds, and may be up to two seconds early. A restored cluster whose
+// revision is derived from that time waits this long before it serves, so that any cluster restored after it gets a
+// later time.
 constexpr base::Duration founding_time_precision = base::seconds(2);
 
-// The own StatefulSet states how many members found the cluster, where the account may read it. Read repeatedly until
-// there is a cluster, because it may be scaled before.
+// Reads the replica count of this member's StatefulSet, which is the number of initial members, if the service account
+// may read it. It polls until this member belongs to a cluster, because the StatefulSet may be scaled in the meantime.
 net::Awaitable<void> learn_founders(Peering* peering) {
   base::Backoff backoff(ask_replicas_min, ask_replicas_max, base::Rng(peering->context.rng.next()));
   while (!peering->member) {
@@ -39,7 +40,8 @@ net::Awaitable<void> learn_founders(Peering* peering) {
   }
 }
 
-// Once there is a cluster, the StatefulSet tells the leader which silent members are still wanted and must be kept.
+// Polls the StatefulSet's replica count while this member is the leader. The leader needs it to know which unreachable
+// members are still wanted and must not be removed.
 net::Awaitable<void> watch_replicas(Peering* peering) {
   while (true) {
     if (peering->member->replica.replica().is_leader()) {
@@ -84,8 +86,8 @@ core::NodeStart node_start(Peering& peering) {
                              base::milliseconds(peering.context.options.election_timeout_ms), peering.context.rng);
 }
 
-// The restored store stands for the founding entry, and gets its configuration. True when the time of the founding has
-// set its revision.
+// Bootstraps the cluster from a restored store. The store takes the place of the first log entry, and receives that
+// entry's configuration. Returns true if the store's revision was derived from the bootstrap time.
 bool found_with_restored_store(Disk& disk, const std::optional<core::Entry>& founding_entry) {
   const auto founders = founding::decode_founder_set(disk.identity->bootstrap().founders);
   if (!founding_entry || !founders->token.ends_with(disk.origin)) {
@@ -99,7 +101,8 @@ bool found_with_restored_store(Disk& disk, const std::optional<core::Entry>& fou
   return revision.has_value();
 }
 
-// The log's beginning, and then the cluster that this member belongs to from now on.
+// Initializes the Raft log if it is new, and waits until this member has bootstrapped or found its cluster. It then
+// records that cluster in the log.
 net::Awaitable<void> find_cluster(Peering* peering) {
   Disk& disk = peering->disk;
   const bool was_member = disk.identity->bootstrap().state == founding::MemberState::member;
@@ -127,8 +130,8 @@ net::Awaitable<void> find_cluster(Peering* peering) {
   co_await begin_log_behind_snapshot(peering->context.executor, &disk);
 }
 
-// A member that is alone elects itself at once. It may be a trial that has now been given the options of a real cluster,
-// so it looks for that cluster before it takes its first client.
+// Lets the only member of a cluster look briefly for another cluster before it serves clients. Such a member elects
+// itself at once, but it may be a test instance that has since been given the options of a real cluster.
 net::Awaitable<void> look_for_rivals(Peering* peering, std::vector<core::Member> members) {
   const Disk& disk = peering->disk;
   if (members.size() != 1 || members.front().id != peering->node() || disk.damaged_store) co_return;

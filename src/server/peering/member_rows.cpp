@@ -23,7 +23,7 @@ net::Awaitable<void> ask_replicas(Peering* peering, KeptBetweenQuestions* kept,
   kept->replicas_asked_at = net::now();
 }
 
-// Fills the row, or else its reason.
+// Requests a member's row over `client` and stores it in `row`. On failure it sets `row->reason` and returns false.
 net::Awaitable<bool> ask_by(net::HttpClient* client, bool wants_stats, status::MemberRow* row) {
   net::HttpCall question;
   question.method = "GET";
@@ -37,7 +37,7 @@ net::Awaitable<bool> ask_by(net::HttpClient* client, bool wants_stats, status::M
     co_return false;
   }
   *row = std::move(told->front());
-  // The member read its clock about halfway between question and answer.
+  // To estimate the clock offset, assume that the member read its clock halfway between the request and the response.
   if (row->unix_ms != 0) row->clock_offset_ms = row->unix_ms - (asked_ms + (unix_ms_now() - asked_ms) / 2);
   co_return true;
 }
@@ -85,11 +85,13 @@ std::optional<std::uint32_t> first_ordinal(const Peering& peering, const std::op
   if (replicas) return replicas->first_ordinal;
   if (peering.context.options.kubernetes_api.empty() || !discovery::ordinal_of(peering.context.options.name))
     return std::nullopt;
-  // The history, because the first pod's member may have been removed since. To Kubernetes that pod is still the first.
+  // Take the lowest ordinal from the membership history, because the first pod's member may have been removed since.
+  // For Kubernetes, that pod is still the first.
   return peering.member->membership.history().lowest_ordinal(discovery::stem_of(peering.context.options.name));
 }
 
-// What is known here about a member that may be silent.
+// Adds to `row` what this member knows about the other member, which may be unreachable: whether it votes, whether its
+// pod was scaled in, and when it will be removed.
 void add_standing(const Peering& peering, const std::vector<status::MemberRow>& rows,
                   const std::optional<discovery::Replicas>& replicas, status::MemberRow& row) {
   row.votes = peering.member->replica.node().configuration().is_voter(base::NodeId(row.id));
@@ -99,7 +101,7 @@ void add_standing(const Peering& peering, const std::vector<status::MemberRow>& 
     row.is_scaled_in = ordinal && is_sibling && !replicas->has_place(*ordinal);
   }
   if (row.role != status::MemberRole::unreachable) return;
-  // Its pulses arrive also when it is too slow for a question.
+  // A member that is too slow to answer the request for its row may still be sending its periodic health reports.
   row.symptom = peering.member->replica.fsm().sickness().symptom_of(base::NodeId(row.id));
   if (!row.votes) row.without_vote_since = peering.member->membership.history().without_vote_since(row.id);
   for (const status::MemberRow& other : rows) {

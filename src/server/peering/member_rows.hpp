@@ -1,5 +1,5 @@
-// The table of all members: each member is asked for its own row; what it cannot say while it is away comes from the
-// configuration, its history, the leader and the StatefulSet.
+// Builds the table of all members by requesting each member's row from that member. The row of an unreachable member is
+// filled in from the Raft configuration, the membership history, the leader and the StatefulSet.
 #pragma once
 
 #include <map>
@@ -16,17 +16,21 @@ struct Peering;
 
 struct KeptConnection {
   std::unique_ptr<net::HttpClient> client;
-  std::shared_ptr<const void> tls;  // that it was made with; after a change of the credentials it is not used
+  // The TLS context with which `client` connected. The connection is not reused once the credentials have changed.
+  std::shared_ptr<const void> tls;
 };
-// For the cluster page, which asks again and again. A TLS handshake costs far more than a question.
+// The connections and data that are reused between the periodic refreshes of the cluster's web page. A TLS handshake
+// costs far more than a request.
 struct KeptBetweenQuestions {
-  std::map<std::uint64_t, KeptConnection> connections;  // by member
-  std::optional<discovery::Replicas> replicas;          // as the API server told them
+  std::map<std::uint64_t, KeptConnection> connections;  // The open connections, keyed by member id.
+  // The StatefulSet's replicas, as last read from the Kubernetes API server.
+  std::optional<discovery::Replicas> replicas;
   std::optional<base::Instant> replicas_asked_at;
 };
 
-// Sorted by name. Before this process belongs to a cluster: its own row alone. The cluster page passes `kept`, to one
-// call at a time, and gets the other members' stats with their rows.
+// Returns the rows of all members, sorted by name. Before this process belongs to a cluster, it returns only this
+// member's row. If `kept` is given, as for the cluster's web page, the other members' rows include their statistics.
+// Only one call at a time may use the same `kept`.
 net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Peering* peering, KeptBetweenQuestions* kept = nullptr);
 
 }  // namespace whitewater::server

@@ -6,7 +6,8 @@
 namespace whitewater::server {
 namespace {
 
-// A data directory of an earlier version has no attributes. Empty if no configuration names this member.
+// Returns this member's address in the newest Raft configuration on disk, or an empty string if the member is not in
+// it. This is needed because a data directory from an earlier version stores no member attributes.
 std::string configured_address(const Disk& disk) {
   std::string_view newest = disk.store->configuration();
   for (const core::Entry& entry : disk.recovered.entries) {

@@ -1,4 +1,5 @@
-// Where this member says that it can be reached, by members and by clients: from its options, or from its last run.
+// Determines the addresses that this member advertises to peers and clients. They come from its options, or from its
+// previous run.
 #pragma once
 
 #include <string>
@@ -11,15 +12,17 @@
 
 namespace whitewater::server {
 
-// With manual_membership a member keeps its address unless the options state one, as in etcd. Call it while the disk
-// still holds its store.
+// With manual_membership, restores this member's previous peer address into `options` unless they specify one, as etcd
+// does. Call this while `disk` still owns its store.
 void recall_advertised_address(const Disk& disk, options::Options& options);
-// The configuration keeps the address at which a member was added. Without discovery only the attributes tell of a move.
+// Gives `peers` the addresses that the other members last published in their attributes. The Raft configuration keeps
+// the address at which a member was added, so without discovery only the attributes show that it has moved.
 void recall_peer_addresses(const Disk& disk, runtime::Peers& peers);
 
-// `url` with the scheme that these members use, if it has none.
+// Returns `url` with a scheme. If it has none, the scheme is https when the members use TLS, and otherwise http.
 [[nodiscard]] std::string peer_url_of(const options::Options& options, const std::string& url);
-// `advertise` is host:port, as the other members dial it.
+// Returns the client URLs that this member advertises. `advertise` is the host:port at which the other members reach
+// it.
 [[nodiscard]] std::vector<std::string> client_urls_of(const options::Options& options, const std::string& advertise);
 [[nodiscard]] cluster::MemberAttributes own_attributes(const options::Options& options, const std::string& advertise,
                                                        const runtime::Identity& identity);

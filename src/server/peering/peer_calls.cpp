@@ -66,8 +66,9 @@ net::LocalIdentity PeerCalls::identity() const {
 }
 
 void PeerCalls::on_hello(const net::PeerInfo& peer) {
-  // The dialler may be a new run on an older disk, so what its earlier run has acknowledged does not count any more.
-  // Acknowledgements come on the raft channel: from here on they are the new run's.
+  // The connecting peer may have restarted from an older copy of its disk, so what it acknowledged before no longer
+  // counts. Acknowledgements arrive on the Raft channel, so all those after a new connection on that channel come from
+  // the new process.
   const bool may_be_new_run = !peer.takes_part || peer.channel == net::Channel::raft;
   if (peering_.member && may_be_new_run && peer.cluster == peering_.disk.identity->cluster()) {
     peering_.member->replica.on_peer_connected(peer.node);
@@ -118,7 +119,8 @@ core::Testimony PeerCalls::testimony_for(base::NodeId peer) { return server::tes
 net::Awaitable<base::Result<std::string>> PeerCalls::exchange(base::HostPort address, std::string payload) {
   auto endpoints = co_await peering_.search->source().resolve(address.host, address.port);
   if (!endpoints) co_return endpoints.error();
-  // The kinds of the founding differ only in their number, which the payload holds.
+  // rpc::hello works for every bootstrap request, because these request kinds differ only in their number, which is
+  // already in the payload.
   co_return co_await peering_.rpc.call_at(rpc::hello, std::move(*endpoints), {}, std::move(payload));
 }
 

@@ -8,7 +8,9 @@
 namespace whitewater::server {
 namespace {
 
-constexpr base::Duration wait_for_replicas = base::seconds(5);  // the account may not be allowed to read them
+// How long a member waits for its StatefulSet's replica count before it bootstraps alone. The wait is bounded because
+// the service account may not be allowed to read the count.
+constexpr base::Duration wait_for_replicas = base::seconds(5);
 
 founding::BootstrapOptions bootstrap_options(const Peering& peering) {
   const options::Options& options = peering.context.options;
@@ -32,7 +34,8 @@ founding::BootstrapOptions bootstrap_options(const Peering& peering) {
   return bootstrap;
 }
 
-// The next run takes the address from the note (take_name_and_address).
+// Saves `host` in the member's state files and restarts the member. The next run reads its address from there
+// (take_name_and_address).
 net::Awaitable<void> start_again_at(Peering* peering, std::string host) {
   peering->context.sink.info("discovery",
                              "DNS names this member by another of its addresses; starting again with that one",
@@ -44,7 +47,8 @@ net::Awaitable<void> start_again_at(Peering* peering, std::string host) {
   co_return;
 }
 
-// On a machine with several networks, the first interface may not be the one that the other members reach.
+// Restarts the member with another address if discovery shows that it has guessed its own address wrongly. On a machine
+// with several networks, the first interface may not be the one that the other members can reach.
 void check_guessed_address(Peering& peering, const discovery::PeerSet& peers) {
   if (peering.context.options.guessed_host.empty() || !guesses_own_address(peering.context.options)) return;
   const base::HostPort guessed = base::parse_host_port(peering.advertise).value();
@@ -69,13 +73,14 @@ void make_discovery(Peering& peering) {
   peering.bootstrap =
       std::make_unique<cluster::BootstrapLoop>(peering.context.executor, bootstrap, peering.disk.identity->bootstrap(),
                                                peering.peer_calls, *peering.disk.identity, peering.context.sink);
-  // Before the first HELLO, or the leader would take a removed member for a joiner.
+  // Set the cluster view before the first HELLO is sent. Otherwise the leader would mistake a removed member for a new
+  // one that wants to join.
   const Disk& disk = peering.disk;
   founding::ClusterView view = cluster_view_of_disk(holds_entries(disk), disk.store->current_revision());
   view.has_data |= disk.damaged_store.has_value();
   peering.bootstrap->on_cluster_view(std::move(view));
   peering.search->refresher().add_listener([&peering](const discovery::PeerSet& peers) {
-    // A peers file that came late may state the number of founders and the token.
+    // A peers file that appears after startup may specify the number of initial members and the bootstrap token.
     if (peering.context.options.bootstrap_expect == 0 && peers.expect > 1)
       peering.context.options.bootstrap_expect = peers.expect;
     if (peering.context.options.bootstrap_token.empty()) peering.context.options.bootstrap_token = peers.token;
@@ -130,8 +135,8 @@ Peering::~Peering() = default;
 founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision) {
   founding::ClusterView view;
   view.holds_entries = holds_entries;
-  // A member that has just started does not know yet what is committed, but entry 1 always is. An index above 0 tells
-  // others that this member does not wait to be added.
+  // A member that has just started does not know its commit index yet, but entry 1 is always committed. A commit index
+  // above 0 shows the other members that this member is not waiting to be added.
   view.commit = base::Index(holds_entries ? 1 : 0);
   view.has_data = revision > 1;  // an empty store is at revision 1
   view.revision = static_cast<std::uint64_t>(revision);

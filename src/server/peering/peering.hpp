@@ -1,6 +1,7 @@
-// Peering: this member among the others: how it finds them, who may speak as one, its links, and its replica once it
-// belongs to a cluster. It opens no listener and knows no client. joining.hpp starts it, and the files that take a Peering
-// are functions of it, one subject each. The replica's thread.
+// Peering holds everything that connects this member to the others: discovery, peer authentication, the peer links and,
+// once the member belongs to a cluster, its replica. It opens no listener and knows nothing about clients. joining.hpp
+// starts it. Its behavior is written as free functions that take a Peering, with one topic per file. It is used on the
+// replica's thread.
 #pragma once
 
 #include <functional>
@@ -21,18 +22,19 @@
 
 namespace whitewater::server {
 
-// What it asks of the other parts, and tells them.
+// The callbacks through which Peering queries and notifies the other components of the server.
 struct PeeringHooks {
   cluster::OwnRemoval& removal;
   std::function<status::MemberRow()> own_row;
-  std::function<void()> on_member;  // there is a replica from now on
+  std::function<void()> on_member;  // Called once, when the replica has been created.
   std::function<void(kv::Revision)> on_revision;
-  std::function<void()> on_store_gone;  // just before another one takes its place
+  std::function<void()> on_store_gone;  // Called just before the current store is replaced with another one.
   std::function<void(const std::string& how)> on_removed;
 };
 
 struct Peering {
-  // `context`, which has its metrics, and `disk` outlive it. Throws FatalError(usage) for options that cannot be used.
+  // `context` and `disk` must outlive this object, and `context.metrics` must already be set. Throws FatalError(usage)
+  // if the options are invalid.
   Peering(Context& context, Disk& disk, PeeringHooks hooks);
   ~Peering();
   Peering(const Peering&) = delete;
@@ -43,7 +45,7 @@ struct Peering {
   Context& context;
   Disk& disk;
   PeeringHooks hooks;
-  std::string advertise;  // host:port at which others reach this member
+  std::string advertise;  // The host:port at which the other members reach this member.
   rpc::Dispatcher dispatcher;
   PeerCalls peer_calls;
   std::unique_ptr<MemberGate> gate;
@@ -51,17 +53,22 @@ struct Peering {
   std::unique_ptr<PeerSearch> search;
   std::unique_ptr<cluster::BootstrapLoop> bootstrap;
   std::unique_ptr<runtime::Peers> peers;
-  std::unique_ptr<cluster::Introduction> introduction;  // while it lasts
-  core::Lineage lineage_at_start;                       // what this member tells the others until it has a replica
+  // The startup exchange in which the other members report what they know about this member. It is null before and
+  // after that exchange.
+  std::unique_ptr<cluster::Introduction> introduction;
+  // The lineage of this member's log (the identity of its history), which it reports to peers until the replica exists.
+  core::Lineage lineage_at_start;
   runtime::SnapshotCounters snapshot_counters;
-  std::unique_ptr<RunningMember> member;  // once this process belongs to a cluster
+  // The replica and its companions. The pointer is null until this process belongs to a cluster.
+  std::unique_ptr<RunningMember> member;
   std::unique_ptr<runtime::StoreExchange> exchange;
   std::unique_ptr<runtime::SnapshotInstaller> snapshot_installer;
   std::unique_ptr<Repairs> repairs;
   std::unique_ptr<net::PeerAcceptor> acceptor;
 };
 
-// What the disk alone tells. A member says this in HELLO until its replica has started.
+// Returns the view of the cluster that can be derived from the disk alone. A member sends this view in its HELLO
+// messages until its replica has started.
 [[nodiscard]] founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision);
 
 }  // namespace whitewater::server
