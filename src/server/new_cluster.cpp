@@ -16,12 +16,14 @@
 namespace whitewater::server {
 namespace {
 
-// The old cluster's id, the member's id and a random number; then the report. Exists until the member is renamed.
+// The name of the file that records a force-new-cluster in progress. It contains the old cluster id, the member id, a
+// random seed and the report for the operator. It exists until the member has its new ids.
 constexpr const char* forcing_name = "forcing";
 constexpr base::Duration look_for_request_interval = base::milliseconds(500);
 constexpr const char* has_majority =
     "this member has a leader, so its cluster has a majority. `whitewater member remove` takes lost members out";
-// A majority that runs elects a leader in less.
+// The member must be without a leader for this many election timeouts before it may be forced into a new cluster. A
+// running majority elects a leader sooner.
 constexpr std::uint64_t leaderless_timeouts = 3;
 
 std::string data_dir_of(const Disk& disk) { return disk.identity->directory().path(); }
@@ -35,7 +37,8 @@ bool is_new_cluster_requested(const Disk& disk) {
   return std::filesystem::exists(data_dir_of(disk) + "/" + runtime::new_cluster_request_name, error);
 }
 
-// The newest entry that this member knows to have been committed, by what the others have told it.
+// Returns the highest log index that this member knows to be committed, according to what other members have reported
+// to it.
 core::Index newest_known(const runtime::MemberNotes& notes) {
   core::Index newest = notes.missing() ? notes.missing()->entry.index : core::Index();
   for (const core::Acknowledged& one : notes.acknowledged()) newest = std::max(newest, one.entry.index);
@@ -56,7 +59,8 @@ void write_forcing(const Disk& disk, const kv::Store& store, core::Index last) {
                                    random(), random(), report));
 }
 
-// Of a damaged log, as much is kept as follows the store without a gap.
+// Returns the index of the last log entry that the new cluster keeps. Of a damaged log, it keeps the entries that
+// follow the store's state without a gap.
 core::Index last_kept(const Disk& disk) {
   return disk.damaged_log ? disk.damaged_log->salvage.rest_upto() : disk.recovered.last_index;
 }
@@ -77,7 +81,8 @@ void begin_return(const Disk& disk, const std::string& archive, base::LogSink& s
   runtime::plan_return(data_dir_of(disk), archive);
 }
 
-// The removed member's data is back in its place.
+// Continues a force-new-cluster after the archived data of a removed member has been moved back into the data
+// directory. Does nothing if no such move is in progress.
 void follow_return(const Disk& disk) {
   if (!runtime::is_returning(data_dir_of(disk))) return;
   if (disk.damaged_store || !holds_a_cluster(disk)) {
@@ -89,7 +94,8 @@ void follow_return(const Disk& disk) {
   runtime::end_return(data_dir_of(disk));
 }
 
-// A start without the option lets it take effect again.
+// Applies the option force_new_cluster, which takes effect only once. After a start without the option, it can take
+// effect again.
 void follow_option(Disk& disk, const options::Options& options, base::LogSink& sink) {
   if (!options.force_new_cluster) return runtime::remove_whole(data_dir_of(disk), runtime::forced_name);
   const bool is_forcing = !read_note(data_dir_of(disk), forcing_name).empty();
@@ -101,7 +107,7 @@ void follow_option(Disk& disk, const options::Options& options, base::LogSink& s
   runtime::write_whole(data_dir_of(disk), runtime::forced_name, "set\n");
 }
 
-// Whom discovery names, and who was a member when this one heard last.
+// Returns the addresses of all peers that discovery has found, and of all members that this member last knew of.
 std::set<base::HostPort> addresses_of_others(const Peering& peering) {
   std::set<base::HostPort> addresses;
   for (const discovery::Candidate& peer : peering.search->source().last_known().peers) addresses.insert(peer.address);
@@ -122,7 +128,9 @@ std::set<base::HostPort> addresses_of_others(const Peering& peering) {
   return addresses;
 }
 
-// A member outside the configuration hears of no leader, so it asks. A member with a damaged store names no members.
+// Asks the peer at `address` whether its cluster has a leader, and if so stores the peer's name in `witness`. A member
+// outside the configuration has to ask, because no leader contacts it. A peer with a damaged store reports no members,
+// and does not count.
 net::Awaitable<void> ask_for_leader(Peering* peering, base::HostPort address, std::string* witness) {
   const runtime::Identity& identity = *peering->disk.identity;
   founding::PeerInfo self;
@@ -132,7 +140,9 @@ net::Awaitable<void> ask_for_leader(Peering* peering, base::HostPort address, st
   self.cluster_id = identity.cluster();
   self.state = identity.bootstrap().state;
   self.token = peering->context.options.bootstrap_token;
-  self.commit = base::Index(is_removed(peering->disk) ? 1 : 0);  // or the leader would take it for a joiner
+  // A removed member reports a non-zero commit index, because the leader would otherwise mistake it for a new member
+  // that wants to join.
+  self.commit = base::Index(is_removed(peering->disk) ? 1 : 0);
   self.advertise = peering->advertise;
   const auto payload = co_await peering->peer_calls.exchange(
       address, founding::encode(founding::BootstrapRequest(founding::Hello{self})));
@@ -145,7 +155,9 @@ net::Awaitable<void> ask_for_leader(Peering* peering, base::HostPort address, st
   if (counts && other.cluster.has_leader && !other.members.empty()) *witness = other.name;
 }
 
-// The forced cluster would take the clients away from one that works.
+// Polls the peers until `until`, on behalf of a member outside the configuration. Returns the reason to refuse
+// force-new-cluster if a peer has a leader, and otherwise an empty string. A forced cluster would take clients away
+// from the working one.
 net::Awaitable<std::string> refusal_for_outsider(Peering* peering, base::Instant until) {
   std::string witness;
   while (true) {
@@ -168,13 +180,14 @@ bool holds_data(const Peering& peering) {
   return peering.disk.damaged_log || (is_removed(peering.disk) && holds_entries(peering.disk));
 }
 
-// Empty: this member's own data counts.
+// If this member has no data, returns the folder with a removed member's archived data, from which the new cluster is
+// formed. Returns an empty string if there is no such folder or this member's own data is used.
 std::string archive_to_force(const Peering& peering) {
   const bool is_empty = peering.member ? !holds_data(peering) : !holds_entries(peering.disk);
   return is_empty ? runtime::archive_of_removed(data_dir_of(peering.disk)) : "";
 }
 
-// Empty: none.
+// Returns the reason why force-new-cluster must be refused, or an empty string if it may proceed.
 net::Awaitable<std::string> refusal_of_new_cluster(Peering* peering) {
   const Disk& disk = peering->disk;
   if (disk.damaged_store || (peering->member && peering->member->replica.is_store_damaged())) {
@@ -221,7 +234,8 @@ bool is_to_be_forced(Disk& disk, const options::Options& options, base::LogSink&
 
 std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options::Options& options,
                                                        base::LogSink& sink) {
-  // Its command has waited for a member that was not running, and may have been given long ago.
+  // Discard a force-new-cluster request that is found at startup. It was written while the member was not running, and
+  // may be very old.
   runtime::remove_whole(data_dir_of(disk), runtime::new_cluster_request_name);
   follow_return(disk);
   follow_option(disk, options, sink);
@@ -257,7 +271,8 @@ net::Awaitable<void> watch_for_new_cluster(Peering* peering) {
     co_await net::sleep_aligned(look_for_request_interval);
     if (is_disk_late(disk) || !is_new_cluster_requested(disk)) continue;
     const std::string refusal = co_await refusal_of_new_cluster(peering);
-    if (!is_new_cluster_requested(disk)) continue;  // the command has given up
+    // The force-new-cluster command has given up in the meantime, and has withdrawn its request.
+    if (!is_new_cluster_requested(disk)) continue;
     runtime::remove_whole(data_dir_of(disk), runtime::new_cluster_request_name);
     if (refusal.empty()) break;
     runtime::write_whole(data_dir_of(disk), runtime::new_cluster_answer_name, refusal);

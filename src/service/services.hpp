@@ -52,8 +52,9 @@ class Services {
   [[nodiscard]] WatchService& watch();
   [[nodiscard]] SlowLog& slow_log();
 
-  // The next five functions forward to AuthService, BackupService and Turns (the lock and election queues), where they
-  // are documented.
+  // The next five functions only forward to a service. enable_with_root() creates the user root and enables auth
+  // (AuthService). The backup functions and keep_house(), which does periodic cleanup, go to BackupService, and
+  // keep_house() also to WatchService. end_waits() fails all waiting lock and election requests at shutdown (Turns).
   net::Awaitable<Guard::Refusal> enable_with_root(std::string password);
   void set_backup_rate(std::uint64_t bytes_per_s);
   [[nodiscard]] std::int64_t backup_verified_unix_s() const;

@@ -91,9 +91,9 @@ struct Diversion::HeldList {
   bool is_refused = false;
 };
 
-// Moving a connection takes two calls of look(). The first sends a progress notification to its watches. The second
-// closes its streams and orders its GOAWAY at the same time, so that the client cannot reopen the streams on a
-// connection to this member.
+// Moving a connection takes two calls of look(). The first prepares its watches for being resumed, with a progress
+// notification if needed. The second closes its streams and orders its GOAWAY at the same time, so that the client
+// cannot reopen the streams on a connection to this member.
 Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers) {
   const bool is_sick = symptom != base::Symptom::none;
   // Losing a healthy peer matters, because that peer may have been the only other endpoint of a client that this member

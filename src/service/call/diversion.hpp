@@ -23,7 +23,8 @@ class Diversion {
   struct Streams {
     std::function<void(const Visit&)> for_each_watch;
     std::function<void(const Visit&)> for_each_keep_alive;
-    // Prepares the chosen watch streams for being closed, by sending them a progress notification.
+    // Prepares the chosen watch streams for being closed. A stream gets a progress notification if its client needs one
+    // to resume its watches.
     std::function<void(const IsChosen&)> prepare_watches;
     // Closes the chosen watch streams, and returns how many of them required a leader.
     std::function<std::size_t(const IsChosen&, const api::Status&)> end_watches;

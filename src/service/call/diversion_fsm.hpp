@@ -42,9 +42,9 @@ class DiversionFsm {
   };
 
   struct Call {
-    bool is_repeated = false;               // whether the client's library retries this call after a refusal
-    std::uint64_t fingerprint = 0;          // a hash of the method and the request
-    std::optional<base::Duration> timeout;  // the time that the call has left, by the client's clock
+    bool is_repeated = false;               // True if the client's library retries this call after a refusal.
+    std::uint64_t fingerprint = 0;          // A hash of the method and the request.
+    std::optional<base::Duration> timeout;  // The time that the call has left, by the client's clock.
   };
 
   struct Plan {
@@ -65,7 +65,8 @@ class DiversionFsm {
   [[nodiscard]] bool refuses(const Origin& origin, Call call);
   // Returns true if a new watch stream should be refused. Call this only for clients that reopen a refused stream.
   [[nodiscard]] bool refuses_watch(base::Instant now, const Origin& origin);
-  // Call this before each look(), for each stream that another member would serve better.
+  // Records that this connection has a stream which another member would serve better. Call this for each such stream
+  // before each look().
   void on_stream(const Origin& origin);
   // Call this before each look() for each lease keep-alive stream, while this member's links are known to drop large
   // packets. In that state one large request blocks everything after it on its connection, including the renewals. If
