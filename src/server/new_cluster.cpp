@@ -254,7 +254,8 @@ std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options
     meta.founded_at =
         static_cast<std::uint32_t>(std::chrono::system_clock::to_time_t(std::chrono::system_clock::now()));
     meta.is_rebuilt = true;
-    meta.state = founding::MemberState::member;  // it may have been removed
+    // The old cluster may have removed this member, but it is a member of the new one.
+    meta.state = founding::MemberState::member;
     disk.identity->store(meta);
     disk.identity->store_leaving("");
     report = "This member is now cluster " + base::to_hex(alone.cluster()) + ", alone. " + report;
