@@ -366,7 +366,7 @@ MethodMetrics& ServerMetrics::of(const api::Method& method) {
   }
   labels.erase(labels.begin());
   made.duration = &registry_.histogram("whitewater_request_duration_seconds",
-                                       "From the first byte of a request to the last byte of its answer.",
+                                       "The time from when a request is parsed until its response is ready.",
                                        latency_buckets_seconds(), std::move(labels));
   return made;
 }
