@@ -37,6 +37,7 @@ add_custom_target(product ALL DEPENDS ${programs} ${printed})
 install(FILES whitewater.service whitewater-backup.service DESTINATION lib/systemd/system)
 install(FILES whitewater.sysusers DESTINATION lib/sysusers.d RENAME whitewater.conf)
 install(FILES config.json DESTINATION share/whitewater)
+include(monitoring.cmake)
 # Messages refer to the manual. The context of `docker build` lacks it.
 install(FILES ../README.md ../CHANGELOG.md ../LICENSE DESTINATION share/doc/whitewater OPTIONAL)
 install(DIRECTORY ../docs DESTINATION share/doc/whitewater OPTIONAL)

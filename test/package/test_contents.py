@@ -1,4 +1,5 @@
 """The Debian package and the archive in build/package-test, without installing them. `./dev check --only package` builds them and runs it."""
+import json
 import os
 import pathlib
 import platform
@@ -84,6 +85,28 @@ class DebianPackage(Unpacked):
         self.assertEqual(set(), sandbox - set(backup.splitlines()))
         program = re.search(r"^ExecStart=/(\S+) backup --to ", backup, re.MULTILINE)[1]
         self.assertIn("--to", output(self.root / program, "backup", "--help"))
+
+    def test_the_alerts_fit_a_cluster_of_any_size(self):
+        """test/chart/alerts_test.py checks each rule. The installed file differs in that it counts the members itself."""
+        def firing(members, down, learners, alerts):
+            def series(metric, is_set):
+                return [{"series": f'{metric}{{job="whitewater",namespace="prod",pod="ww-{i}"}}', "values": f"{int(is_set(i))}x30"}
+                        for i in range(members)]
+            expected = [{"labels": f'{{alertname="Whitewater{name}"}}', "value": 1} for name in alerts]
+            return {"interval": "1m", "name": f"{members} members, {down} down, {learners} learners",
+                    "input_series": series("up", lambda i: i >= down) + series("etcd_server_is_learner", lambda i: i < learners),
+                    "promql_expr_test": [{"expr": 'group by (alertname) (ALERTS{alertstate="firing"})', "eval_time": "20m", "exp_samples": expected}]}
+        missing = ["MemberDown", "MembersMissing"]
+        cases = [firing(3, 0, 0, []), firing(3, 1, 0, missing), firing(3, 2, 0, [*missing, "InsufficientMembers"]),
+                 firing(0, 0, 0, ["MembersMissing", "InsufficientMembers"]),
+                 firing(5, 2, 0, missing), firing(5, 3, 0, [*missing, "InsufficientMembers"]),
+                 firing(3, 0, 1, ["LearnersWithoutVote"]), firing(4, 0, 1, []), firing(9, 0, 2, []), firing(9, 0, 3, ["LearnersWithoutVote"])]
+        folder = self.root / "usr/share/whitewater"
+        self.assertTrue(json.loads((folder / "dashboard.json").read_text())["panels"])
+        with tempfile.NamedTemporaryFile("w", dir=folder) as file:
+            json.dump({"rule_files": ["alerts.yaml"], "evaluation_interval": "1m", "tests": cases}, file)
+            file.flush()
+            output("promtool", "test", "rules", file.name)
 
     def test_bash_completes_by_the_installed_script(self):
         script = 'source "$1"; COMP_WORDS=(whitewater lease gr); COMP_CWORD=2; _whitewater; echo "${COMPREPLY[@]}"'

@@ -1,6 +1,7 @@
-# The alerts, without what depends on the release: SELECTOR stands for the labels that choose its members, MEMBERS for replicaCount, QUORUM for
-# its majority, LEARNERS for the members that rightly have no vote. EARLIEST_BACKUP is 0 if the chart runs the backup, so that a backup that
-# never succeeded counts too, and 1 otherwise. Aggregations drop `instance` and `pod`: a pod that restarts gets another one.
+# The source of the alerts. Prometheus cannot load this file: the chart and packaging/monitoring.cmake fill in its placeholders.
+# SELECTOR matches the labels of the cluster's members. MEMBERS is their number, QUORUM is their majority, and LEARNERS is the number of members
+# that are meant to have no vote. EARLIEST_BACKUP is 0 if the chart runs the backup, so that a backup which has never succeeded raises an alert
+# too, and 1 otherwise. Aggregations drop `instance`, because a pod gets a new address when it restarts.
 - alert: WhitewaterMemberDown
   expr: up{SELECTOR} == 0
   for: 3m
