@@ -40,8 +40,8 @@ net::Awaitable<QuotaList> change_quota(Host* host, std::string body, Caller* cal
   if (!change) co_return change.error();
   if (auto refused = host->guard().refusal_of(calls::write)) co_return std::move(*refused);
   if (host->replica()->store().level() < kv::level_quotas) {
-    // Below this feature level no quota exists, so a removal fails at once. Raising the level for it would needlessly
-    // make a rollback to an earlier version impossible.
+    // The store's feature level does not support quotas yet, so there is no quota to remove. Fail without raising the
+    // level, because a higher level prevents a rollback to an earlier version.
     if (change->is_removal) co_return api::to_status(kv::ErrorCode::quota_not_found);
     if (auto refused = co_await host->require(base::Feature::quotas)) co_return std::move(*refused);
   }

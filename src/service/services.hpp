@@ -52,9 +52,12 @@ class Services {
   [[nodiscard]] WatchService& watch();
   [[nodiscard]] SlowLog& slow_log();
 
-  // The next five functions only forward to a service. enable_with_root() creates the user root and enables auth
-  // (AuthService). The backup functions and keep_house(), which does periodic cleanup, go to BackupService, and
-  // keep_house() also to WatchService. end_waits() fails all waiting lock and election requests at shutdown (Turns).
+  // Each of these functions delegates to the service that is responsible:
+  // - enable_with_root() creates the user root and enables auth.
+  // - set_backup_rate() limits the rate at which snapshots are sent to clients.
+  // - backup_verified_unix_s() returns the time up to which the continuous backup is verified.
+  // - keep_house() does the periodic cleanup for backups and watches.
+  // - end_waits() fails all waiting lock and election requests at shutdown.
   net::Awaitable<Guard::Refusal> enable_with_root(std::string password);
   void set_backup_rate(std::uint64_t bytes_per_s);
   [[nodiscard]] std::int64_t backup_verified_unix_s() const;
@@ -71,8 +74,9 @@ class Services {
   // Returns true if this member refuses clients for a reason that may last, such as damage. It still answers an
   // operator's status request, and reports the reason there.
   [[nodiscard]] bool answers_only_operators();
-  // Passes this member's current symptom of sickness to Diversion::look(), and returns the orders that move its clients
-  // to other members. If `is_allowed` is false, the member is treated as healthy.
+  // Checks whether this member is slow, stalled or partitioned. If so, returns what the network threads must do to
+  // client connections to move the clients to other members. If `is_allowed` is false, the member is treated as
+  // healthy.
   [[nodiscard]] Diversion::Orders divert(bool is_allowed);
 
  private:

@@ -15,7 +15,7 @@ namespace whitewater::service {
 // Describes the key that a waiter is going to read, so that the store can prefetch the keys of several waiters
 // together.
 struct Prefetch {
-  std::string_view key;   // The key to prefetch. It is empty if the waiter reads no key or more than one.
+  std::string_view key;   // The key to prefetch. It is empty if the pending request reads no key or more than one.
   bool has_value = true;  // Whether to prefetch the value too. It is false if another thread will read the value.
 };
 
@@ -42,8 +42,8 @@ class Waiter {
   virtual void on_outcome(Outcome&& outcome) = 0;
 
   [[nodiscard]] virtual Prefetch prefetch() const { return {}; }
-  // Returns the client and connection to which fair queueing charges the request. The default stands for the member's
-  // own requests, which are never queued.
+  // Returns the client and connection to which fair queueing charges the request. The default implementation returns an
+  // empty Flow, which marks a request as the member's own. Such requests are never queued.
   [[nodiscard]] virtual base::Flow flow() const { return {}; }
   // Returns true if the client retries the request at another member when it is refused.
   [[nodiscard]] virtual bool is_repeated() const { return false; }

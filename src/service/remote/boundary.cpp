@@ -9,9 +9,9 @@
 namespace whitewater::service {
 namespace {
 
-// New calls are refused once this many messages that no caller waits for are queued for the replica's thread. That
-// happens only while this thread is stalled. The limit is a count, because no memory budget would bound requests that
-// have no body.
+// New calls are refused once this many notices of abandoned or refused calls are queued for the replica's thread. They
+// pile up only while the replica's thread is stalled. The limit is a count, because no memory budget would bound
+// requests that have no body.
 constexpr std::uint64_t unattended_max = 8192;
 
 api::Status refuse_crossing() { return api::to_status(api::Error::too_many_requests); }

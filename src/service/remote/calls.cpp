@@ -16,7 +16,8 @@ class Question : public Crossing {
   // The next three fields belong to the network thread.
   net::Event answered;
   bool is_answered = false;
-  // If this is set, the next result notifies the listener instead of the event `answered`.
+  // An optional callback for the next result from the replica's thread. If it is set, it is called once, and the event
+  // `answered` is not signalled for that result.
   PendingCall::Listener* listener = nullptr;
 
  protected:
@@ -47,8 +48,8 @@ class RemoteCall final : public Question, private PendingCall::Listener {
   }
 
   CallContext context;
-  // The results from the replica's thread. If the expected one is still empty after the notification, the replica's
-  // thread has cancelled the call.
+  // The replica's thread stores the call's outcome or the next chunk of its response here, and then calls answer(). If
+  // it has stored nothing by then, it has cancelled the call.
   std::optional<OutcomeOrRefusal> outcome;
   std::optional<Chunks::Next> chunk;
   // The total size of the response's chunks. It is set only for a chunked response, whose Chunks object stays on the

@@ -34,8 +34,8 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
     ~Attendance();
     Attendance(Attendance&&) = default;
     Attendance& operator=(Attendance&&) = delete;
-    // Suppresses the destructor's notification. Use this to save a message when the replica's thread has already
-    // released the call.
+    // Keeps the destructor from telling the replica's thread that the caller no longer waits. Use this to avoid a
+    // needless cross-thread message when that thread has already finished with the client's request.
     void end_quietly() { crossing_.reset(); }
 
    private:
@@ -53,8 +53,8 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
   virtual void begin() = 0;
   // Destroys the fields that must not be destroyed on any thread but the replica's.
   virtual void release() {}
-  // Runs `task`, and calls on_task_end() when it ends. If leave() is called first, the task is cancelled and the call
-  // is released instead. Only one task may run at a time.
+  // Runs `task`, and calls on_task_end() when it ends. If leave() is called first, the task is cancelled, and release()
+  // is called in place of on_task_end(). Only one task may run at a time.
   void run(net::Awaitable<void> task);
   virtual void on_task_end() = 0;
 
@@ -71,8 +71,8 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
   void arrive();
   net::Awaitable<void> run_task(net::Awaitable<void> task, std::shared_ptr<Crossing> self);
 
-  // Charges a cancelled request to the memory budget until the replica's thread has released it. As long as the caller
-  // still waits, its connection accounts for the request instead.
+  // Charges a request to the memory budget from the moment its caller stops waiting until the replica's thread frees
+  // it. Before that moment, the request is charged to the client's connection.
   struct Abandoned {
     Abandoned(Sides& sides, std::size_t bytes);
     base::Counted counted;
@@ -88,7 +88,8 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
   boost::asio::cancellation_signal* task_ = nullptr;
 };
 
-// The state that all cross-thread calls of one network thread share. It must outlive the work of both threads.
+// The state that is shared by all calls which one network thread passes to the replica's thread. It must outlive the
+// work of both threads.
 struct Sides {
   // The next four fields belong to the network thread.
   net::Executor network;
@@ -100,7 +101,8 @@ struct Sides {
   net::TaskGroup& tasks;
   net::Mailbox& to_network;
   boost::intrusive::list<Crossing, boost::intrusive::constant_time_size<false>> arrived{};
-  // The number of messages to the replica's thread for which no caller waits. Both threads update it.
+  // Counts two kinds of messages that are queued for the replica's thread: notices that a caller no longer waits, and
+  // reports of refused calls. Both the network thread and the replica's thread update it.
   base::SharedCount unattended{};
 };
 

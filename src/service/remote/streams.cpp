@@ -10,8 +10,8 @@
 namespace whitewater::service {
 namespace {
 
-// The number of bytes that may be in flight between the two threads, in each direction, before the sender waits. These
-// bytes are not charged to any memory budget.
+// The number of bytes of a stream that may be in flight between its network thread and the replica's thread, in each
+// direction, before the sender waits. These bytes are not charged to any memory budget.
 constexpr std::size_t read_ahead_bytes = 16UL << 10;
 constexpr std::size_t written_ahead_bytes = 64UL << 10;
 // The estimated size of a request and of a response, not counting their keys and values.
@@ -84,8 +84,9 @@ class RemoteStream final : public Crossing, private ClientStream {
       sides_.to_replica.send([stream = self(), request = std::move(request), bytes]() mutable {
         stream->on_request(std::move(request), bytes);
       });
-      // Delay the next read until the handler has caught up. Until that read, the client's connection still accounts
-      // for the memory of a large message.
+      // Delay the next read until the stream's handler has consumed the requests sent to it. The client's connection
+      // keeps a message charged to the memory budget until the next read, so a large request stays charged while it
+      // waits.
       while (has_more && unread_bytes_ >= read_ahead_bytes) co_await may_read_.wait();
     }
   }
