@@ -11,14 +11,14 @@
 
 namespace whitewater::standby {
 
-// The time that each lease adds to the interval between two polls of the source. Listing many leases is expensive for
-// the source.
+// A standby polls the cluster that it replicates less often if that cluster has many leases, because listing them is
+// expensive. Each lease adds this much time to the poll interval.
 inline constexpr base::Duration poll_time_per_lease = base::microseconds(50);
 
 namespace action {
 
-// Waits until the time `until`. The wait may end earlier. It does so when the watch of the source ends, when an
-// operator's request arrives, or when the store reaches `revision`.
+// Waits until the time `until`. The wait ends earlier if an operator's request arrives, if the store reaches
+// `revision`, or if the watch that replicates the source cluster's keys ends.
 struct Wait {
   base::Instant until;
   kv::Revision revision = INT64_MAX;
@@ -32,24 +32,25 @@ struct Propose {
   Commands commands;
 };
 
-// Starts the watch of the source's keys. The watch and its FollowFsm run concurrently with the other actions, until the
-// watch ends (LeaderFsm::on_watch_end()) or StopWatch stops it.
+// Starts the watch through which the standby replicates all keys of its source cluster. The watch keeps running while
+// LeaderFsm issues further actions, until it fails (LeaderFsm::on_watch_end()) or StopWatch stops it.
 struct StartWatch {};
 struct StopWatch {};
 
-// Polls the source for its revision, alarms, compaction, leases and users. The result is a SourceView.
+// Polls the cluster that the standby replicates for its revision, alarms, compaction revision, leases and users. The
+// result is a SourceView.
 struct Look {
   kv::Revision compacted = -1;  // The revision up to which the standby's own store is compacted.
-  // If false, the poll may skip the users of a source at which listing them is expensive (etcd 3.4).
+  // Whether to list the source cluster's users even if it runs etcd 3.4, where that is expensive.
   bool is_thorough = false;
 };
-// Checks whether the source is still fenced, that is, whether it has the CORRUPT alarm with this `id`. The result is a
-// FenceView.
+// Checks whether the standby's source cluster is still fenced against writes, that is, whether it has the CORRUPT alarm
+// with this `id`. The result is a FenceView.
 struct LookAtFence {
   std::uint64_t id = 0;
   bool lists_leases = false;
-  // Whether to test the fence with a write as well. This applies only to etcd versions that can list the alarm and
-  // still accept writes.
+  // Whether to also attempt a write, to confirm that the CORRUPT alarm makes the source cluster refuse it. This applies
+  // only to etcd 3.4 and 3.5, which can list that alarm and still accept writes.
   bool tries_write = false;
 };
 struct AskLeases {
@@ -63,23 +64,25 @@ struct AskLeases {
     return ask;
   }
 };
-// Downloads a snapshot of the source, and proposes the commands that plan_load() derives from it.
+// Downloads a snapshot of the cluster that the standby replicates, and proposes the commands that load it into the
+// standby's store (see plan_load()).
 struct Load {
   kv::SourceMark mark;
   std::string reason;
 };
-// Downloads a snapshot of the source to read its users and roles, because no other API shows the passwords. The result
-// is a FetchedUsers.
+// Reads the users and roles of the cluster that the standby replicates. It downloads a snapshot to do so, because no
+// other API exposes the password hashes. The result is a FetchedUsers.
 struct FetchUsers {};
-// Fences the source: raises the CORRUPT alarm there, and confirms that the source now refuses a write.
+// Stops all writes at the cluster that the standby replicates. It raises the CORRUPT alarm there, and confirms that a
+// write is now refused.
 struct Fence {
   std::uint64_t id = 0;
 };
 struct LiftFence {
   std::uint64_t id = 0;
 };
-// Asks every member of the standby which writes and lease renewals it has forwarded to the source. The result contains
-// the answers of the members that respond.
+// Asks every member of the standby cluster which client writes and lease renewals it has forwarded to the source
+// cluster that it replicates. The result contains the answers of the members that respond.
 struct AskMembers {
   ForwardedQuestion question;
 };
@@ -90,9 +93,12 @@ using Action = std::variant<action::Wait, action::Settle, action::Propose, actio
                             action::Look, action::LookAtFence, action::AskLeases, action::Load, action::FetchUsers,
                             action::Fence, action::LiftFence, action::AskMembers>;
 
-// The background queries of a standby's leader. Each contacts every member of the standby or of the source, so it may
-// be slow. One query at a time runs concurrently with the actions. `survey` asks which members can reach the source,
-// `scrape` reads the source's metrics, and `audit` compares the source's members and checks its limits.
+// The slow queries that a standby's leader runs in the background, one at a time. Each concerns the source cluster that
+// the standby replicates:
+// - `survey` asks every member of the standby whether it can reach the source.
+// - `scrape` reads the metrics of every member of the source.
+// - `audit` compares the key hashes of the source's members with each other, and the source's limits with the
+//   standby's.
 enum class Inquiry : std::uint8_t { none, survey, scrape, audit };
 
 struct FetchedUsers {

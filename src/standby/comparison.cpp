@@ -9,8 +9,8 @@ namespace {
 
 constexpr std::int64_t page_keys_max = 500;
 constexpr std::size_t page_bytes_max = 1UL << 20;
-// The number of keys that a page requests from the source in addition to the standby's own count. If the source has
-// even more keys in the range, the page ends early.
+// To compare a key range with its source cluster, a standby requests this many more keys than it has in that range
+// itself. If the source has even more, the rest is compared in the next request.
 constexpr std::int64_t spare_keys = 16;
 constexpr std::size_t difference_key_bytes_max = 200;
 

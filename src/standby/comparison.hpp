@@ -1,5 +1,5 @@
-// Compares one page of the standby's keys with the source's keys at the same revision, for `whitewater standby verify`.
-// The code does no I/O.
+// `whitewater standby verify` checks that a standby has the same keys as the source cluster that it replicates. These
+// functions compare one page of keys at a given revision. They do no I/O.
 #pragma once
 
 #include <string>
@@ -14,8 +14,8 @@ struct OwnPage {
   std::vector<kv::KeyValue> pairs;
   // The number of keys in the store from the start of this page onward, including those of this page.
   std::uint64_t keys_left = 0;
-  // The request that reads the same key range from the source. The range is bounded because etcd counts all keys of a
-  // range, whatever the limit.
+  // The request that reads the key range of `pairs` from the standby's source cluster, for comparison. The range ends
+  // where `pairs` does, because etcd counts all keys of a range, whatever the limit.
   kv::RangeRequest request;
 };
 

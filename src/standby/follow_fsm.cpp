@@ -10,8 +10,8 @@
 namespace whitewater::standby {
 namespace {
 
-// The watch repeats the revision at which it starts. At least this many of that revision's last changes are compared
-// with the store.
+// The replication watch starts at a revision that the standby already has. To detect diverged histories, at least this
+// many of that revision's last changes are compared with the store.
 constexpr std::ptrdiff_t compared_changes_min = 128;
 
 // Returns whether the changes of one revision touch a key twice. This happens because etcd lets a transaction delete
@@ -53,9 +53,9 @@ boost::system::result<Commands, Loss> FollowFsm::on_changes(const kv::Store& sto
   return std::exchange(commands_, {});
 }
 
-// Adds a change to the revision that is being received. A range deletion can have any size, so its parts become
-// commands before the revision is complete. A revision with puts is held back until it is complete, because its leases
-// must be proposed first.
+// Adds a change to the revision that the watch is delivering. A revision with only deletions can have any size, so it
+// is emitted in parts as it arrives. A revision with puts is buffered until it is complete, because the leases that its
+// keys use must be created before any of the keys.
 void FollowFsm::add(const kv::Store& store, kv::Change change) {
   std::vector<kv::Change>& changes = open_->changes;
   open_->size_bytes += kv::step_bytes(change);
@@ -69,8 +69,8 @@ void FollowFsm::add(const kv::Store& store, kv::Change change) {
   }
 }
 
-// Turns the pending changes of the revision into the steps of a multi-entry load. Clients wait until the load ends,
-// because each part becomes visible in the store as soon as it is applied.
+// Emits the buffered changes of a revision that is split over several log entries, which start with BeginLoad and end
+// with EndLoad. Client requests wait until EndLoad is applied, because they would otherwise see a partial revision.
 void FollowFsm::load_in_parts(const kv::Store& store) {
   if (!open_->load) {
     commands_.push_back(kv::encode_step(kv::BeginLoad{store.standby().source, open_->revision}));
@@ -81,9 +81,10 @@ void FollowFsm::load_in_parts(const kv::Store& store) {
   open_->changes.clear();
 }
 
-// Completes the revision that is being received. The store validates each change of a MirrorRevision against the keys
-// as they were before the revision. A revision that changes a key twice is therefore written as a multi-entry load
-// instead.
+// Emits the commands for a revision whose changes have all arrived. Normally this is one MirrorRevision, whose changes
+// the store validates against the keys as they were before the revision. A second change of the same key would fail
+// that validation, so such a revision is written between BeginLoad and EndLoad, like one that is too large for one log
+// entry.
 std::optional<Loss> FollowFsm::end_revision(const kv::Store& store) {
   if (is_repeat()) {
     if (!has_same_changes(store))
@@ -105,8 +106,8 @@ std::optional<Loss> FollowFsm::end_revision(const kv::Store& store) {
   return std::nullopt;
 }
 
-// Returns whether the store agrees with the source's changes at the watch's first revision. Only the last change of
-// each key is compared, because the store shows no earlier one.
+// Returns whether the standby's store matches the changes that the source cluster has sent for the revision `first_`,
+// which the store already has. Only the last change of each key is compared, because the store shows no earlier one.
 bool FollowFsm::has_same_changes(const kv::Store& store) const {
   std::set<std::string_view> keys;
   return std::all_of(open_->changes.rbegin(), open_->changes.rend(), [&](const kv::Change& change) {
@@ -118,8 +119,9 @@ bool FollowFsm::has_same_changes(const kv::Store& store) const {
   });
 }
 
-// Adds commands that create the leases which this revision uses and the store lacks. They are created without a TTL,
-// because asking the source for it would delay every later revision. The next poll of the source fills in the TTL.
+// Emits commands that create the leases which the keys in `open_` use and the standby's store lacks. The leases get no
+// TTL yet, because querying the source cluster for it would delay every later revision. The leader's next periodic poll
+// of the source fills in the TTL.
 void FollowFsm::announce_leases(const kv::Store& store) {
   kv::MirrorTables leases;
   for (const kv::Change& change : open_->changes) {

@@ -1,6 +1,6 @@
-// FollowFsm turns the events of one watch of all the source's keys into commands, with one log entry for each revision.
-// The watch starts at the store's current revision, so the source must first show the same changes that the store has
-// at that revision.
+// A standby replicates its source cluster through one watch of all keys. FollowFsm turns the events of that watch into
+// commands for the standby's Raft log, normally one entry for each revision. The watch starts at the last revision that
+// the standby already has, and FollowFsm compares that revision's events with the store to detect diverged histories.
 //
 // The watch requests no fragments from the source, because etcd's fragmenting takes time quadratic in the number of
 // events. SourceWatch splits the responses instead. A FollowFsm does no I/O, and lives as long as its watch.
@@ -15,14 +15,14 @@
 
 namespace whitewater::standby {
 
-// Reports that the watch of the source can no longer be trusted. The standby must load a snapshot to find out which
-// changes it is missing.
+// Reports that the watch through which the standby replicates its source cluster has missed changes, or disagrees with
+// the store. The standby must load a snapshot of the source to find out what it is missing.
 struct Loss {
   std::string reason;
 };
 [[nodiscard]] Loss overtaken_by_compaction(kv::Revision compacted, kv::Revision reached);
-// Returns the Loss for the case that the store has refused the revision after `reached` with the error
-// contradicts_keys.
+// Builds the report that replication cannot continue after the revision `reached`, because the standby's store has
+// rejected the next revision as inconsistent with its keys (the error contradicts_keys).
 [[nodiscard]] Loss contradiction_after(kv::Revision reached);
 
 class FollowFsm {
@@ -60,12 +60,13 @@ class FollowFsm {
   void announce_leases(const kv::Store& store);
 
   kv::Revision first_;
-  kv::Revision last_;  // The last revision that has been turned into commands.
+  // The last revision of the source cluster that has been converted into commands for the standby's Raft log.
+  kv::Revision last_;
   std::size_t entry_bytes_max_;
   std::optional<Open> open_;
   Commands commands_;  // The commands that the current call of on_changes() has produced.
-  // The leases for which a command has been produced but may not be applied yet. Each maps to the revision by which the
-  // store will contain the lease.
+  // The leases for which this object has already emitted a command that creates them, which the store may not have
+  // applied yet. Each maps to the revision by which the store will contain the lease.
   std::map<kv::LeaseId, kv::Revision> announced_;
 };
 

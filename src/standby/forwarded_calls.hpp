@@ -1,5 +1,6 @@
-// Records which requests the members of a standby have forwarded to the source. Any other activity at the source comes
-// from a client that still uses the source directly. The code does no I/O.
+// The members of a standby cluster forward their clients' writes and lease renewals to the source cluster that the
+// standby replicates. This file records those requests. Any other activity at the source comes from a client that still
+// uses it directly. The code does no I/O.
 #pragma once
 
 #include <deque>
@@ -10,8 +11,9 @@
 
 namespace whitewater::standby {
 
-// The request by which the leader asks every member whether it has forwarded the writes of some revisions, and the
-// renewals of some leases. The limits keep it small enough for one message between members.
+// The request by which a standby's leader asks every member which of the given revisions and lease renewals stem from
+// client requests that the member forwarded to the source cluster. `revisions_max` and `leases_max` keep it small
+// enough for one message between members.
 struct ForwardedQuestion {
   static constexpr std::size_t revisions_max = 100'000;
   static constexpr std::size_t leases_max = 4096;
@@ -27,13 +29,15 @@ struct ForwardedAnswer {
   std::vector<std::optional<base::Duration>> renewed_ago{};
 };
 
-// The writes and lease renewals that one member has recently forwarded to the source.
+// The client writes and lease renewals that one member of a standby has recently forwarded to the cluster that the
+// standby replicates.
 class ForwardedCalls {
  public:
   static constexpr base::Duration memory = base::seconds(60);
 
   void on_write(base::Instant now, kv::Revision revision);
-  // Records a forwarded renewal. The grant of a lease counts as a renewal too.
+  // Records that this member has forwarded a client's renewal of `lease` to the standby's source cluster. A forwarded
+  // lease grant counts as a renewal too.
   void on_renewal(base::Instant now, kv::LeaseId lease) { renewals_[lease] = now; }
   void forget_ended_leases(base::Instant now, const kv::Store& store);
   [[nodiscard]] ForwardedAnswer answer(base::Instant now, const ForwardedQuestion& question) const;
@@ -42,8 +46,8 @@ class ForwardedCalls {
   struct Write {
     base::Instant at;
     kv::Revision revision = 0;
-    // The highest revision of this write and all earlier ones. It can exceed `revision`, because the source's responses
-    // arrive in any order.
+    // The highest revision of this write and all earlier ones in `writes_`. It can exceed `revision`, because the
+    // responses to concurrent writes arrive in any order.
     kv::Revision highest = 0;
   };
 

@@ -27,7 +27,8 @@ bool has_changed_keys(const kv::ResponseOp& response) {
 
 }  // namespace
 
-// A fenced source still accepts lease renewals, so they are forwarded without waiting during a promotion.
+// While the standby is being promoted, writes wait for the outcome because the source cluster is made to refuse them.
+// The source still accepts lease renewals, so these are forwarded at once.
 Route route_of(const kv::StandbyState& state, ClientCall call) {
   using enum kv::StandbyPhase;
   if (state.phase >= forced) return Route::own_cluster;
@@ -53,15 +54,16 @@ api::Status refusal_of(const kv::StandbyState& state, ClientCall call) {
   return refuse_for_now("this standby cannot reach its source, or is being promoted; see `whitewater standby status`");
 }
 
-// A fenced source refuses a write with `corrupt_cluster` at the moment when it would apply it. Such a write has had no
-// effect, so it is retryable.
+// During a promotion, the standby raises the CORRUPT alarm at its source cluster, which then refuses writes with
+// `corrupt_cluster` instead of applying them. Such a write has had no effect, so it is retryable.
 bool is_worth_repeating(const Failure& failure) {
   if (failure.kind != Failure::Kind::refused) return failure.kind == Failure::Kind::unreachable;
   return says(failure.status, api::Error::corrupt_cluster);
 }
 
-// After a forced promotion the store continues without the source's last revisions, so these must not count as applied
-// (hazard S112).
+// A promoted standby numbers its own revisions from `state.revision` onward. After a forced promotion, the source
+// cluster may have used the same numbers for writes that were never replicated. A later revision of the source must
+// therefore not count as applied (hazard S112).
 Arrival arrival_of(const kv::Store& store, kv::Revision revision) {
   const kv::StandbyState& state = store.standby();
   if (state.phase >= kv::StandbyPhase::forced) return revision <= state.revision ? Arrival::applied : Arrival::unknown;

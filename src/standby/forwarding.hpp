@@ -1,8 +1,9 @@
-// The rules by which a member of a standby serves a client's write or linearizable read, and measures how far it lags
-// behind the source. The code does no I/O: loop/forwarder.hpp and the simulator apply the rules.
+// A member of a standby cluster forwards its clients' writes to the source cluster that the standby replicates, and
+// catches up with the source before a linearizable read. This file has the rules for both, and measures the replication
+// lag. The code does no I/O: loop/forwarder.hpp and the simulator apply the rules.
 //
-// A member routes a request only after a read barrier of its own cluster. Otherwise a partitioned member would keep
-// using the source after a promotion (hazard S111).
+// A member passes a read barrier of its own cluster before it forwards a request. Otherwise a partitioned member would
+// keep using the source after the standby has taken over (hazard S111).
 #pragma once
 
 #include <cstdint>
@@ -17,12 +18,14 @@ enum class ClientCall : std::uint8_t { read, renewal, write };
 enum class Route : std::uint8_t {
   own_cluster,  // The standby has been promoted, so it serves the request itself.
   source,
-  wait,  // The request waits until the standby's state changes.
+  wait,  // The client's request must wait until the standby's promotion has completed or has been rolled back.
   refused,
 };
-// Returns where a client's request is served. The cluster must be a standby, be about to become one, or have been one.
+// Returns whether a client's request goes to the standby's source cluster, is served by this cluster, waits, or is
+// refused. Do not call it in an ordinary cluster that has never been a standby and is not about to become one.
 [[nodiscard]] Route route_of(const kv::StandbyState& state, ClientCall call);
-// Returns the error for a request whose route is `refused`, or that has waited too long. The request has had no effect.
+// Returns the error for a client's request that a standby cannot serve, because route_of() has returned `refused` or
+// the request has waited too long. The request has had no effect.
 [[nodiscard]] api::Status refusal_of(const kv::StandbyState& state, ClientCall call);
 // Returns whether a request that failed at the source is retryable: it has had no effect there, and the source may
 // accept it a moment later.
@@ -31,18 +34,21 @@ enum class Route : std::uint8_t {
 enum class Arrival : std::uint8_t {
   pending,
   applied,
-  unknown,  // The revision will never arrive, and the store may use the same revision number for different changes.
+  // The standby will never receive the source cluster's revision, because it has diverged or was promoted without it.
+  // Its store may use the same revision number for different changes.
+  unknown,
 };
-// Returns whether the given revision of the source has been applied to this store.
+// Reports whether the standby's store has applied the given revision of the cluster that it replicates, may still apply
+// it, or never will.
 [[nodiscard]] Arrival arrival_of(const kv::Store& store, kv::Revision revision);
 // Returns whether the request has changed any key, which means that it created the revision in the response's header.
 [[nodiscard]] bool has_changed_keys(const kv::CommandResponse& response);
 [[nodiscard]] kv::Revision revision_of(const kv::CommandResponse& response);
 
-// LagMeter measures how far a member lags behind the source. The member asks the source for its revision, with one
-// request (a "question") in flight at a time. The lag is the time from sending a request until the store has reached
-// the revision in the response. A linearizable read waits until that has happened for the first request sent after the
-// read arrived.
+// LagMeter measures how far a member of a standby lags behind the source cluster that it replicates. The member asks
+// the source for its revision, with one request (a "question") in flight at a time. The lag is the time from sending a
+// request until the store has reached the revision in the response. A linearizable read waits until that has happened
+// for the first request sent after the read arrived.
 class LagMeter {
  public:
   [[nodiscard]] std::uint64_t next_question() const { return asked_count_ + 1; }
@@ -50,15 +56,16 @@ class LagMeter {
   void on_answer(base::Instant now, kv::Revision revision);
   void on_applied(base::Instant now, const kv::Store& store);
 
-  // Returns the number of the latest revision request that the store has caught up with. The store contains everything
-  // that the source had at that request and at all earlier ones.
+  // The requests for the source cluster's current revision are numbered in sequence. Returns the number of the latest
+  // one whose reported revision the standby's store has reached. The store then has everything that the source had when
+  // that request was sent.
   [[nodiscard]] std::uint64_t reached_question() const { return reached_; }
-  // Returns the lag behind the revisions that the source has reported so far, or nullopt if the source has never
-  // answered.
+  // Returns how far this member's store lags behind the cluster that the standby replicates, or nullopt if that cluster
+  // has never reported its revision.
   [[nodiscard]] std::optional<base::Duration> lag(base::Instant now) const;
   [[nodiscard]] std::optional<base::Instant> answered_at() const { return answered_at_; }
-  // Returns whether the source has been silent, or the store has lagged behind it, for longer than an election at the
-  // source takes.
+  // Returns whether the cluster that the standby replicates has been silent, or this member's store has lagged behind
+  // it, for longer than a leader election there would explain.
   [[nodiscard]] bool is_stale(base::Instant now) const;
   [[nodiscard]] kv::Revision source_revision() const { return source_revision_; }
 

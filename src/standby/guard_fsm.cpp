@@ -12,8 +12,8 @@ namespace {
 
 using Contact = KeptLeases::Contact;
 
-// How often the leader checks the source's fence. If somebody lifts the fence, the source can accept writes for this
-// long.
+// How often a promoted standby checks that its former source cluster still has the CORRUPT alarm that blocks writes. If
+// somebody clears the alarm, the source can accept writes for this long.
 constexpr base::Duration fence_look_interval = base::milliseconds(200);
 constexpr base::Duration sample_interval = base::seconds(1);
 
@@ -85,8 +85,8 @@ void GuardFsm::on_failure(base::Instant now, const Failure& failure, bool is_gon
     notices_.push_back({base::LogLevel::info, "standby", "the source is gone; remove source_endpoints", {}});
 }
 
-// After a forced promotion, leases expire normally unless the source answers. The operator who forces a promotion has
-// made sure that the source is stopped.
+// An operator who forces a standby's promotion has made sure that its source cluster is stopped, so no client can renew
+// a lease there. Leases therefore expire normally in that case, unless the source turns out to be responding after all.
 bool GuardFsm::may_end(base::Instant now, const kv::Store& store, kv::LeaseId lease, bool is_inherited) {
   if (store.standby().phase == kv::StandbyPhase::forced && kept_.contact() != Contact::answers) return true;
   if (has_list_ && !holders_.is_listed(lease)) return true;

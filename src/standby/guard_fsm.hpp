@@ -1,5 +1,6 @@
-// GuardFsm decides what the leader of a promoted standby does for as long as the source is still configured. It raises
-// the source's fence if that is missing, and asks the source about leases that are about to expire here
+// GuardFsm decides what the leader does after a standby has taken over from its source cluster, for as long as the
+// source is still configured. It keeps the source from accepting writes, by raising the CORRUPT alarm (the "fence")
+// there whenever it is missing. It also asks the source about leases that are about to expire here
 // (docs/decisions/0025). It is part of LeaderFsm, and does no I/O.
 #pragma once
 
@@ -10,8 +11,9 @@
 
 namespace whitewater::standby {
 
-// Returns whether this cluster has been promoted and must keep its source fenced. A source whose history has diverged
-// is not fenced, because it may serve other clients by now.
+// Returns whether this cluster is a former standby that has taken over from its source cluster, and must keep the
+// source from accepting writes. A source whose history has diverged is left alone, because it may serve other clients
+// by now.
 [[nodiscard]] bool guards_source(const kv::StandbyState& state);
 
 class GuardFsm {
@@ -29,7 +31,8 @@ class GuardFsm {
   [[nodiscard]] bool may_end(base::Instant now, const kv::Store& store, kv::LeaseId lease, bool is_inherited);
   [[nodiscard]] bool is_source_gone() const { return kept_.contact() == KeptLeases::Contact::gone; }
   [[nodiscard]] std::string describe_source(const kv::StandbyState& state) const;
-  // Returns a description of the current problems with the source, or an empty string if there are none.
+  // Describes the current problems with the cluster that this former standby has taken over from, such as clients that
+  // still renew leases there. Returns an empty string if there are none.
   [[nodiscard]] std::string problem(base::Instant now, const kv::Store& store) const;
 
  private:
@@ -40,8 +43,8 @@ class GuardFsm {
   std::vector<base::LogLine>& notices_;
   KeptLeases kept_;
   Fence fence_ = Fence::unknown;
-  // Whether the source's leases have been listed since it was fenced. One listing is enough, because a fenced source
-  // neither grants nor revokes leases.
+  // Whether the source cluster's leases have been listed since the standby stopped its writes with the CORRUPT alarm.
+  // One listing is enough, because a cluster with that alarm neither grants nor revokes leases.
   bool has_list_ = false;
   bool has_other_history_ = false;
   bool has_told_gone_ = false;

@@ -7,14 +7,15 @@
 namespace whitewater::standby {
 namespace {
 
-// How long a kept lease is remembered after the lessor last asked to revoke it. The lessor asks more often than this
-// for as long as the lease is expired.
+// An expired lease whose revocation was postponed is dropped from `kept_` if may_end() is not called for it for this
+// long. The lessor calls more often than this for as long as the lease stays expired.
 constexpr base::Duration wish_lifetime = base::seconds(5);
-// How long the source's report that a lease has expired stays valid. It is short because an election at the source
-// gives every lease its full TTL again.
+// How long a promoted standby trusts its former source cluster's report that a lease has expired there. The time is
+// short because an election in that cluster gives every lease its full TTL again.
 constexpr base::Duration verdict_lifetime = base::seconds(2);
-// A lease counts as expired once the source has reported zero remaining seconds for this long. The source reports only
-// whole seconds, and a Whitewater source never reports a negative time.
+// A lease counts as expired once LeaseTimeToLive has reported zero remaining seconds for this long. A single zero can
+// mean that up to a second is left. Waiting for a negative value would not work, because a Whitewater cluster never
+// reports one.
 constexpr base::Duration last_second = base::seconds(1);
 
 }  // namespace
@@ -24,9 +25,10 @@ void KeptLeases::set_contact(base::Instant now, Contact contact) {
   if (std::exchange(contact_, contact) != contact || has_gap) since_ = now;
 }
 
-// If the source cannot be asked, a lease that was granted or renewed in this cluster is assumed to have its holder
-// here, so it may be revoked. Any other lease is kept until one TTL after the source has shut down, because its holder
-// can rely on it for that long.
+// A lease that has expired in this promoted standby may still be renewed at its former source cluster. If the source is
+// unreachable, a lease that was granted or renewed here may be revoked, because its holder has evidently moved here.
+// Any other lease is kept until one TTL after the source has shut down, because its holder can rely on it for that
+// long.
 bool KeptLeases::may_end(base::Instant now, const kv::Lease& lease, bool is_inherited) {
   const auto found = kept_.find(lease.id);
   const Kept known = found != kept_.end() ? found->second : Kept();

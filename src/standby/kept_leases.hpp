@@ -1,6 +1,7 @@
-// KeptLeases decides whether a promoted standby may revoke a lease that has expired. A fenced source still accepts
-// renewals, so a client that stayed at the source still believes that it holds its lock. The lease is therefore revoked
-// only when the source reports that it has expired there too (hazard S125). The class does no I/O.
+// KeptLeases decides whether a standby that has taken over from its source cluster may revoke an expired lease. The
+// source refuses writes by then but still accepts lease renewals, so a client that stayed there still believes that it
+// holds its lock. The lease is therefore revoked only when the source reports that it has expired there too (hazard
+// S125). The class does no I/O.
 #pragma once
 
 #include <map>
@@ -16,30 +17,34 @@ class KeptLeases {
   enum class Contact : std::uint8_t {
     untried,
     answers,
-    cut_off,  // The source is unreachable from here, but it may still serve clients.
+    cut_off,  // The standby's source cluster is unreachable from here, but it may still serve clients.
     gone,
   };
 
-  // Records the outcome of an attempt to reach the source. Call it after every attempt.
+  // Records the outcome of an attempt to reach the cluster that this standby used to replicate. Call it after every
+  // attempt.
   void set_contact(base::Instant now, Contact contact);
   [[nodiscard]] Contact contact() const { return contact_; }
 
-  // Returns whether an expired lease that may also exist at the source may be revoked now. If not, the lease is
-  // remembered so that the source is asked about it.
+  // Returns whether a lease that has expired in this promoted standby may be revoked now, given that its holder may
+  // still renew it at the former source cluster. If not, take_questions() later returns the lease, so that it is
+  // queried there.
   [[nodiscard]] bool may_end(base::Instant now, const kv::Lease& lease, bool is_inherited);
   [[nodiscard]] std::vector<kv::LeaseId> take_questions(base::Instant now);
   void on_times(std::span<const LeaseTime> times);
-  // Returns the number of leases that have expired here but are being kept.
+  // Returns the number of expired leases that may_end() has refused to revoke, because their holders may still renew
+  // them at the standby's former source cluster.
   [[nodiscard]] std::size_t count(base::Instant now) const;
 
  private:
   struct Kept {
     base::Instant wanted_at{};  // When the lessor last asked to revoke the lease.
     base::Instant ask_at{};
-    // Since when the source has reported a remaining time of less than a second.
+    // Since when the standby's former source cluster has reported that this lease has less than a second left.
     std::optional<base::Instant> zero_at{};
     std::optional<base::Instant> over_at{};
-    bool was_alive = false;  // Whether the lease was alive when the source was last asked about it.
+    // Whether the lease was still alive at the standby's former source cluster when it was last queried there.
+    bool was_alive = false;
   };
 
   Contact contact_ = Contact::untried;

@@ -1,4 +1,6 @@
-// The part of LeaderFsm that runs the check before a promotion and responds to the operator's requests.
+// The part of LeaderFsm that responds to the operator's requests, and checks whether a standby can safely take over
+// from the source cluster that it replicates. The check looks for remaining clients of the source, differences between
+// the source's members, and limits that are lower in the standby.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,8 +13,9 @@ namespace {
 
 using OrderAction = status::StandbyOrder::Action;
 
-// How long the check before a promotion waits for the source's other clients to go quiet. It is long enough for a
-// client that was last seen just before the check, but not for one that is seen during it.
+// How long a standby that is to be promoted waits for clients to stop using its source cluster directly. A client
+// counts as active for `quiet_time` after it was last seen. So the wait outlasts a client that was last seen before it
+// began, but not one that keeps using the source.
 constexpr base::Duration check_wait_max = quiet_time + base::seconds(2);
 constexpr base::Duration scrape_interval = base::seconds(5);
 constexpr base::Duration scrape_interval_of_check = base::seconds(1);
@@ -75,8 +78,8 @@ Inquiry LeaderFsm::next_inquiry(base::Instant now, const kv::Store& store) {
   had_own_watch_ = is_watching_;
   inquired_at_ = now;
   if (contact_.wants_survey(now)) return Inquiry::survey;
-  // A check scrapes the source's metrics before the audit, so that a client's read from before the check is not counted
-  // as a read during it.
+  // When the pre-promotion check begins, scrape the source cluster's read counters before the slow comparison of its
+  // members (Inquiry::audit). Otherwise a client's read from before the check would seem to have happened during it.
   const bool is_watching_clients = is_checking() && !check_.order.only_compares;
   const bool is_scrape_due = now - scraped_at_ >= (is_watching_clients ? scrape_interval_of_check : scrape_interval);
   const bool comes_first = is_watching_clients && scraped_at_ < check_.began_at;
@@ -123,8 +126,8 @@ void LeaderFsm::end_check_round(base::Instant now, const kv::Store& store) {
     check_.observed_from = now;
     return;
   }
-  // With many leases, the round that samples them all takes long and misses the writes that arrive meanwhile. In that
-  // case the check runs one more round.
+  // With many leases, querying them all takes long, and clients may have written to the source cluster since this poll
+  // began. In that case, poll once more before deciding whether the standby can be promoted.
   if (!std::exchange(check_.has_swept, true) && now - last_sighting_->second > options_.poll_interval) return;
   const base::Instant limit = *check_.observed_from + check_wait_max;
   if (!round_->is_drained && now >= limit) {

@@ -15,12 +15,13 @@ using kv::StandbyPhase;
 constexpr base::Duration idle_time = base::seconds(1);
 constexpr base::Duration retry_pause_min = base::milliseconds(20);
 constexpr base::Duration retry_pause_max = base::milliseconds(500);
-// The minimum backoff between two snapshot downloads. It is long because a snapshot is expensive for the source.
+// The minimum backoff between two snapshot downloads. It is long because a snapshot is expensive for the cluster that
+// sends it.
 constexpr base::Duration load_pause_min = base::seconds(1);
 constexpr base::Duration load_pause_max = base::seconds(60);
 constexpr int polls_per_thorough = 10;
-// How long the check before a promotion tolerates retryable failures. It covers a slow response or an election at the
-// source.
+// How long requests to the standby's source cluster may fail with retryable errors before the standby reports that it
+// cannot be promoted. The time covers a slow response or a leader election in that cluster.
 constexpr base::Duration check_patience = base::seconds(10);
 
 const Failure no_room{Failure::Kind::local,
@@ -115,8 +116,8 @@ Action LeaderFsm::begin_round(base::Instant now, const kv::Store& store) {
   if (now < due) return action::Wait{due};
   const bool is_thorough = purpose_ != Purpose::poll || now >= thorough_at_;
   if (is_thorough) thorough_at_ = now + polls_per_thorough * options_.poll_interval;
-  // Only leases that the store has before this poll may be removed as expired. A lease that a member adds during the
-  // poll may be newer than the source's list.
+  // Remember which leases the standby has before it lists the source cluster's leases. Only these may be removed for
+  // being absent from that list, because a lease that is added meanwhile may be newer than the list.
   leases_before_look_.clear();
   for (const auto& [id, entry] : store.leases().all()) leases_before_look_.push_back(id);
   return action::Look{store.compact_revision(), is_thorough};
@@ -140,9 +141,10 @@ LeaderFsm::Step LeaderFsm::go_on_with_round(base::Instant now, const kv::Store& 
   return stage == Stage::copies_users ? copy_users(now, store) : Step();
 }
 
-// Returns an action that lifts a fence left by a promotion attempt that was rolled back, if there is one. The request
-// that raises a fence may reach the source after the rollback. An attempt that this store knows as rolled back never
-// completes, so even a deposed leader may lift its fence (hazard S108).
+// A promotion attempt stops the source cluster's writes with a CORRUPT alarm (a "fence"). This returns an action that
+// clears such an alarm if its attempt was rolled back. One can be left over because the request that raises it may
+// arrive after the rollback. A rolled-back attempt never completes, so even a deposed leader may clear its alarm
+// (hazard S108).
 LeaderFsm::Step LeaderFsm::lift_old_fence(const kv::StandbyState& state) {
   std::vector<std::uint64_t>& alarms = round_->view.corrupt_alarms;
   const auto old = std::ranges::find_if(alarms, [&](std::uint64_t alarm) {
@@ -189,8 +191,8 @@ LeaderFsm::Step LeaderFsm::drain(base::Instant now, const kv::Store& store, bool
   if (!is_drained && now < round_->drain_until) return action::Wait{round_->drain_until, round_->view.revision};
   round_->is_drained = is_drained;
   round_->stage = store.standby().is_loading ? Round::Stage::ends : Round::Stage::chooses_leases;
-  // The reported problem is cleared only after progress. A watch that fails every time also starts every time, so its
-  // start proves nothing.
+  // Clear the problem that the standby's status reports only once replication has made progress. Merely having started
+  // the watch proves nothing, because it may fail again at once.
   const bool has_moved = is_drained || current != watched_from_;
   if (has_moved || !has_room) set_problem(has_room ? fetch_problem_ : no_room.text);
   if (is_drained) watch_backoff_.reset();
@@ -198,8 +200,9 @@ LeaderFsm::Step LeaderFsm::drain(base::Instant now, const kv::Store& store, bool
   return std::nullopt;
 }
 
-// Chooses the leases whose TTL this round asks the source for. The check before a promotion asks for all of them at its
-// start and at its end. Known leases are sampled too, because an id may have been granted again with a different TTL.
+// Chooses the leases whose TTL the standby queries at its source cluster during this poll. Leases that it already has
+// are queried too, because an id may have been granted again with a different TTL. A pre-promotion check queries all
+// leases at its start and at its end, to detect renewals.
 void LeaderFsm::choose_leases(base::Instant now, const kv::Store& store) {
   const SourceView& view = round_->view;
   Holders& holders = census_.holders;
@@ -221,8 +224,8 @@ void LeaderFsm::choose_leases(base::Instant now, const kv::Store& store) {
   ids.erase(std::ranges::unique(ids).begin(), ids.end());
 }
 
-// Returns the proposal that copies lease changes and the compaction from the source. A lease is removed only after the
-// watch has delivered the deletion of its keys.
+// Returns the proposal that copies the source cluster's lease changes and compaction revision into the standby. A lease
+// is removed only after the deletion of its keys has been replicated.
 LeaderFsm::Step LeaderFsm::copy_leases(const kv::Store& store) const {
   const SourceView& view = round_->view;
   kv::MirrorTables changes;
@@ -238,8 +241,9 @@ LeaderFsm::Step LeaderFsm::copy_leases(const kv::Store& store) const {
   return propose.commands.empty() ? Step() : propose;
 }
 
-// Returns an action that fetches the source's users if they may have changed. The API of etcd 3.4 does not reveal a
-// changed password, so the check before a promotion always fetches the users of such a source.
+// Returns an action that fetches the users of the standby's source cluster if they may have changed. The API of etcd
+// 3.4 does not reveal a changed password, so with that version the users are always fetched before the standby is
+// promoted.
 LeaderFsm::Step LeaderFsm::copy_users(base::Instant now, const kv::Store& store) {
   const std::optional<SourceUsers>& users = round_->view.users;
   if (!users) return std::nullopt;
@@ -356,8 +360,8 @@ void LeaderFsm::on_failure(base::Instant now, const kv::Store& store, const Fail
     if (failure.kind != Kind::local) guard_.on_failure(now, failure, contact_.is_gone(now));
     return;
   }
-  // One poll does not prove that the source was restored, because a single member of the source may have answered with
-  // stale data. The next poll tries all members.
+  // A single poll does not prove that the standby's source cluster was restored from a backup, because the member that
+  // answered may have stale data. It takes a second poll, which tries all members, or a downloaded snapshot.
   const bool is_restored = failure.kind == Kind::restored && (has_saved || std::exchange(seems_restored_, true));
   const bool is_retryable = failure.kind == Kind::unreachable || failure.kind == Kind::unknown;
   set_problem(failure.text);

@@ -1,11 +1,13 @@
-// LeaderFsm makes every decision of a standby's leader: when to load a snapshot, watch and poll the source, and each
-// step of a promotion (docs/decisions/0025). An instance lives for one term, because the store holds everything that
-// the next leader needs. It does no I/O: the server's loop (loop/leader_loop.hpp) and the simulator run its actions.
-// FollowFsm handles the events of the watch, and GuardFsm handles the time after a promotion.
+// A standby is a cluster that replicates another cluster, its source, until a promotion makes it take over. LeaderFsm
+// makes every decision of a standby's leader: when to load a snapshot, watch and poll the source, and each step of a
+// promotion (docs/decisions/0025). An instance lives for one term, because the store holds everything that the next
+// leader needs. It does no I/O: the server's loop (loop/leader_loop.hpp) and the simulator run its actions. FollowFsm
+// handles the events of the watch, and GuardFsm handles the time after a promotion.
 //
 // The leader works in rounds. A round polls the source, waits until the watch has reached the source's revision, and
-// then copies what a watch does not carry, such as leases and users. A promotion runs one more round after it has
-// fenced the source, and then switches over. The phases are:
+// then copies what a watch does not carry, such as leases and users. A promotion first fences the source, which means
+// that it raises the CORRUPT alarm there to stop all writes. It then runs one more round and switches over. The phases
+// are:
 //
 //   following ─► holding ─► fenced ─► promoted          any phase ─► forced ─► promoted
 //       ▲           └──────────┴─► undoing ─┐
@@ -29,11 +31,14 @@ namespace whitewater::standby {
 struct LeaderOptions {
   base::ClusterId cluster;
   base::Duration poll_interval = base::seconds(1);
-  // The minimum time for which the check before a promotion looks for other clients of the source.
+  // The minimum time for which a standby looks for clients that still use its source cluster directly, before it may be
+  // promoted.
   base::Duration check_time = base::seconds(3);
-  // A promotion that takes longer than this is rolled back, before the writes that wait for it time out.
+  // An attempt to promote the standby is rolled back if it takes longer than this. Client writes are held during the
+  // attempt, and must resume before they time out.
   base::Duration promote_limit = base::seconds(4);
-  // How long the watch may make no progress while the source is ahead. After that, the standby loads a snapshot again.
+  // How long the standby's replication watch may deliver nothing although the source cluster has newer revisions. After
+  // that, the standby loads a snapshot again.
   base::Duration stall_limit = base::seconds(15);
 };
 
@@ -41,8 +46,8 @@ class LeaderFsm {
  public:
   using WatchEnd = std::variant<Failure, Loss>;
 
-  // `earlier` describes the clients that write directly to the source, as the previous leader last reported them to
-  // this member.
+  // `earlier` describes the clients that bypass the standby and write directly to its source cluster, as the standby's
+  // previous leader last reported them to this member.
   LeaderFsm(LeaderOptions options, base::Instant now, const status::SourceWriters& earlier);
   LeaderFsm(const LeaderFsm&) = delete;
   LeaderFsm& operator=(const LeaderFsm&) = delete;
@@ -51,15 +56,16 @@ class LeaderFsm {
   // store has space to grow.
   [[nodiscard]] Action next(base::Instant now, const kv::Store& store, bool has_room);
   void on_done(base::Instant now, const kv::Store& store, ActionResult result);
-  // Takes note of the changes that the watch has delivered. Call it before they are passed to FollowFsm.
+  // Records changes that were replicated from the source cluster, in order to detect clients that write there directly.
+  // Call it before the changes are passed to FollowFsm.
   void on_changes(base::Instant now, std::span<const kv::Change> changes);
   void on_watch_end(base::Instant now, const WatchEnd& end);
 
   // Returns the next background query to run, if any. Call it after each query's result, and periodically while no
   // query is due.
   [[nodiscard]] Inquiry next_inquiry(base::Instant now, const kv::Store& store);
-  // Records which members can reach the source. Returns the members to one of which the leadership should be
-  // transferred, or an empty set if this member should keep it.
+  // Records which members of the standby can reach the cluster that it replicates. If this leader cannot but other
+  // members can, returns those members as candidates for a leadership transfer. Otherwise returns an empty set.
   [[nodiscard]] std::set<base::NodeId> on_survey(base::Instant now, Survey survey);
   void on_scrape(Scrape scrape);
   void on_audit(base::Instant now, const Audit& audit);
@@ -98,32 +104,40 @@ class LeaderFsm {
   struct Attempt {
     std::uint32_t number = 0;
     base::Instant give_up_at{};
-    bool is_fenced = false;  // Whether this leader itself has seen that the source is fenced.
+    // Whether this leader itself has confirmed that the standby's source cluster refuses writes.
+    bool is_fenced = false;
     bool is_lifted = false;
     std::string failure{};
   };
   // The state of the check that precedes a promotion.
   struct Check {
-    // The operator's request that started the check. Its ticket is zero if there has been no check.
+    // The operator's request that started this pre-promotion check. `order.ticket`, the request's id, is zero if there
+    // has been no check.
     status::StandbyOrder order{};
     base::Instant began_at{};
-    std::optional<base::Instant> observed_from{};  // When the check's first round ended.
+    // When this pre-promotion check finished its first poll of the source cluster. The wait for clients to leave that
+    // cluster is measured from this time.
+    std::optional<base::Instant> observed_from{};
     base::Instant waits_until{};
-    bool has_swept = false;  // Whether a round of this check has sampled every lease.
+    // Whether this pre-promotion check has queried the remaining time of every lease a second time, to detect renewals.
+    bool has_swept = false;
     bool is_audited = false;
     bool has_ended = false;
     base::Instant ended_at{};
     std::vector<std::string> obstacles{};
-    // Descriptions of the clients that still use the source. The operator may choose to promote despite them.
+    // Descriptions of the clients that bypass the standby and still use its source cluster. The operator may choose to
+    // let the standby take over despite them.
     std::vector<std::string> other_clients{};
     std::vector<std::string> caveats{};
   };
   using Step = std::optional<Action>;
   using Refusal = std::optional<std::string>;
 
-  // The functions that follow the source. They are defined in leader_fsm.cpp.
+  // The functions that replicate the source cluster's keys, leases and users into the standby. They are defined in
+  // leader_fsm.cpp.
   [[nodiscard]] Action decide(base::Instant now, const kv::Store& store, bool has_room);
-  // Asserts the invariants that must hold for every action that changes the source or the store.
+  // Asserts the invariants that must hold for every action that changes the standby's store or the cluster that it
+  // replicates.
   void check_action(const Action& action, const kv::Store& store) const;
   [[nodiscard]] Action begin_round(base::Instant now, const kv::Store& store);
   [[nodiscard]] Step go_on_with_round(base::Instant now, const kv::Store& store, bool has_room);
@@ -140,14 +154,16 @@ class LeaderFsm {
   void on_failure(base::Instant now, const kv::Store& store, const Failure& failure);
   void set_problem(const std::string& problem);
 
-  // The functions for the check before a promotion. They are defined in leader_check.cpp.
+  // The functions that check whether the standby can safely take over from its source cluster. They are defined in
+  // leader_check.cpp.
   [[nodiscard]] Refusal begin_check(base::Instant now, const kv::Store& store, const status::StandbyOrder& order);
   void end_check_round(base::Instant now, const kv::Store& store);
   void end_check(base::Instant now, std::string obstacle = {});
   [[nodiscard]] bool is_checking() const { return check_.order.ticket != 0 && !check_.has_ended; }
   [[nodiscard]] bool counts_clients(base::Instant now, const kv::StandbyState& state) const;
 
-  // The functions for the promotion itself. They are defined in leader_promotion.cpp.
+  // The functions that make the standby take over from its source cluster, or roll that attempt back. They are defined
+  // in leader_promotion.cpp.
   [[nodiscard]] static Refusal refusal_to_promote(const kv::StandbyState& state);
   [[nodiscard]] Refusal promote(base::Instant now, const kv::Store& store, const status::StandbyOrder& order);
   [[nodiscard]] ForceVerdict judge_force(base::Instant now, const kv::Store& store, bool is_confirmed);
@@ -174,16 +190,20 @@ class LeaderFsm {
   std::vector<kv::LeaseId> leases_before_look_;
   std::optional<Round> round_;
   std::string loss_;  // Why the standby has to load a snapshot again. It is empty if no reload is needed.
-  // The users and roles that the source's API showed just before they were last fetched from a snapshot.
+  // The source cluster's users and roles, as its Auth API reported them before the standby last copied them from a
+  // snapshot. While the API reports the same, no new snapshot is needed.
   std::optional<SourceUsers> fetched_users_;
-  // Why fetching the source's users failed. It stays set until the standby's users match the source's.
+  // Why copying users from the cluster that the standby replicates has failed. It stays set until both clusters have
+  // the same users.
   std::string fetch_problem_;
   kv::Revision watched_from_ = 0;
   std::pair<kv::RecordId, base::Instant> watch_progress_;
   std::optional<std::pair<kv::Revision, base::Instant>> last_sighting_;
-  // The member id of a CORRUPT alarm that the last poll found at the source and that is not this standby's fence.
+  // The member id of a CORRUPT alarm that the last poll found at the standby's source cluster. Alarms that this standby
+  // has raised there itself to stop writes are ignored.
   std::optional<std::uint64_t> alarm_;
-  bool seems_restored_ = false;  // Whether the last poll suggested that the source was restored from a backup.
+  // Whether the last poll suggested that the cluster which the standby replicates was restored from a backup.
+  bool seems_restored_ = false;
   std::string source_version_;
   std::string problem_;
   std::vector<base::LogLine> notices_;
@@ -192,14 +212,17 @@ class LeaderFsm {
   GuardFsm guard_{options_.cluster, census_.holders, notices_};
   base::Instant inquired_at_;
   base::Instant scraped_at_;
-  // Whether the standby's own watch was open at the source when the current background query began.
+  // Whether the standby's replication watch was open when the scrape of the source cluster's metrics began. If so, one
+  // of the watchers in those metrics is not a client.
   bool had_own_watch_ = false;
   std::uint64_t audited_ticket_ = 0;
   Check check_;
-  // The deadline for starting a promotion that the operator has requested and that has not started yet.
+  // If the operator has asked to promote this standby and the promotion has not started yet, the deadline for starting
+  // it.
   base::Instant promote_until_;
   base::Instant force_until_;
-  // The value of StandbyOrder::is_source_stopped in the pending request for a forced promotion.
+  // Whether the operator, in the pending request to force this standby's promotion, has asserted that the source
+  // cluster is stopped.
   bool is_force_confirmed_ = false;
   Attempt attempt_;
 };

@@ -1,4 +1,5 @@
-// The part of LeaderFsm that carries out a promotion at the operator's request, or rolls it back.
+// The part of LeaderFsm that promotes a standby at the operator's request, so that it takes over from the cluster that
+// it replicates. It also rolls back a failed attempt.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -67,8 +68,9 @@ std::string LeaderFsm::what_may_be_missing(base::Instant now, const kv::Store& s
   return text;
 }
 
-// Returns the next step of a promotion, if any. Each phase is committed to the log before the source is asked to act on
-// it (hazard S109).
+// Returns the next step of the standby's promotion, if any. Each change of StandbyPhase is committed to the standby's
+// log before the matching request goes to the source cluster, so that a new leader can finish or undo the attempt
+// (hazard S109).
 LeaderFsm::Step LeaderFsm::go_on_promoting(base::Instant now, const kv::Store& store) {
   const kv::StandbyState& state = store.standby();
   if (attempt_.number != state.attempts) {
@@ -80,8 +82,8 @@ LeaderFsm::Step LeaderFsm::go_on_promoting(base::Instant now, const kv::Store& s
     return change_phase(StandbyPhase::forced, 0, what_may_be_missing(now, store));
   }
   if (state.is_loading) return std::nullopt;
-  // A promotion request is dropped if a long action has delayed it past its deadline. By then the operator has been
-  // told that nothing happened.
+  // Drop the operator's request to promote the standby if its deadline has passed, for example during a snapshot
+  // download. By then the operator has been told that nothing happened.
   const bool is_ordered = now < std::exchange(promote_until_, {});
   if (is_ordered && state.phase == StandbyPhase::following) return change_phase(StandbyPhase::holding);
   if (state.phase == StandbyPhase::undoing) {
@@ -109,9 +111,9 @@ LeaderFsm::Step LeaderFsm::end_round(base::Instant now, const kv::Store& store) 
   return step;
 }
 
-// Completes the promotion if nothing stands in its way. This round began after the source was fenced, so it has seen
-// the source's final state. If two standbys fence the same source, the later one sees the other's alarm here and gives
-// up (hazard S110).
+// Completes the standby's promotion if nothing stands in its way. `round_` polled the source cluster after this standby
+// had stopped its writes with a CORRUPT alarm, so it holds the source's final state. If two standbys try to take over
+// from the same source, the later one finds the other's alarm in that state and gives up (hazard S110).
 LeaderFsm::Step LeaderFsm::end_promotion_round(const kv::Store& store) {
   const SourceView& view = round_->view;
   if (alarm_) attempt_.failure = describe_alarm(*alarm_);

@@ -12,8 +12,8 @@
 namespace whitewater::standby {
 namespace {
 
-// The first sub-revision for the deletions that the load has to synthesize because the source has compacted them away.
-// No real revision has this many changes.
+// A snapshot does not show deletions that were compacted away, so a standby that loads it has to generate them for the
+// keys that it still holds. Their sub-revisions start at this value, which no real revision reaches.
 constexpr std::uint32_t hidden_sub_first = 1U << 30;
 
 // A 128-bit hash that is kept in place of a key, because keys can be long.
@@ -24,8 +24,9 @@ KeyDigest digest_of_key(std::string_view key) {
   return digest;
 }
 
-// The newest record of a key up to some position. Comparisons ignore the sub-revision, because a source may use up
-// sub-revisions for internal changes that no watch shows.
+// A summary of a key's newest MVCC record, either in the standby's store or in a snapshot of its source cluster.
+// is_same_pair() ignores the sub-revision, because the source may use up sub-revisions for internal changes that the
+// standby never sees.
 struct Newest {
   kv::RecordId id;  // The record's id, or zero if the key has no record.
   std::uint32_t checksum = 0;
@@ -67,8 +68,8 @@ class LoadPlan {
 
  private:
   struct Key {
-    // The key's newest record in the snapshot, up to the store's position or the source's compaction revision,
-    // whichever is later.
+    // The key's newest record in the snapshot that is being loaded. Only records up to the standby's last revision or
+    // the snapshot's compaction revision, whichever is later, are considered.
     Newest source;
     Newest own;
   };
@@ -107,15 +108,16 @@ class LoadPlan {
     });
   }
 
-  // Returns whether the source has deleted this key after the store's position and has compacted the deletion away, so
-  // that the snapshot does not show it.
+  // Returns whether the standby still holds this key although its source cluster has since deleted it and compacted the
+  // deletion away. The source's snapshot then has no tombstone to copy.
   [[nodiscard]] bool has_hidden_deletion(const Key& key) const {
     const bool is_loaded = key.source.id > order_.position && (key.source.is_alive || key.source.id.main == compacted_);
     return key.own.is_alive && !key.source.is_alive && !is_loaded;
   }
 
-  // Returns the record id for the first synthesized deletion. It is as late as possible without being visible to a
-  // watch that starts at the compaction revision.
+  // Returns the record id for the first of the tombstones that the standby generates for deletions which its source
+  // cluster has compacted away. The id is as late as possible without being visible to a watch that starts at the
+  // compaction revision.
   [[nodiscard]] kv::RecordId first_hidden_id() const {
     const kv::RecordId at = order_.position;
     const kv::RecordId earliest = at.sub >= kv::record_sub_lease
@@ -139,8 +141,8 @@ class LoadPlan {
     return restored_source("keys that differ up to revision " + own_revision + ": " + std::to_string(differences));
   }
 
-  // Collects the changes of users, roles, leases and quotas that the load must make. Leases that no longer exist at the
-  // source are left for the next poll to remove.
+  // Collects the changes that bring the standby's users, roles, leases and quotas in line with the snapshot. Leases
+  // that the snapshot lacks are not removed here, because the leader's next poll of the source cluster removes them.
   Answer<void> compare_tables() {
     backup::Tables tables = snapshot_.tables();
     if (auto changed = add_user_changes(own_tables_, tables, order_.token_key, table_changes_); !changed)
@@ -182,9 +184,9 @@ class LoadPlan {
     });
   }
 
-  // Adds the record of a key to the load. Leases, users and roles are loaded as early as possible, because keys depend
-  // on their leases and their access control. But no key record can follow them within a revision, so the rest of a
-  // partly loaded revision goes first.
+  // Emits a key's record from the snapshot. Leases, users and roles are emitted as early as possible, because keys
+  // depend on their leases and their access control. But their records must come last within a revision, so they wait
+  // until the store's current revision has all its keys.
   void add(kv::LoadedRecord record) {
     if (record.id().main > order_.position.main) add_tables();
     steps_.add(std::move(record));

@@ -15,13 +15,17 @@
 namespace whitewater::standby {
 
 struct LoadOrder {
-  // The source's cluster id and Raft index from before the snapshot was taken. The plan fills in the revision.
+  // The id and Raft index of the standby's source cluster, read before its snapshot was taken. `mark.revision` is
+  // ignored, because plan_load() takes the revision from the snapshot.
   kv::SourceMark mark;
-  std::string reason;  // Why the standby loads a snapshot again. See kv::BeginLoad.
-  // The store's position (kv::Store::position()) in the view that is passed to plan_load() as `own`.
+  // Why replication by watch could not continue, so that a new snapshot is needed. It is empty for the first snapshot.
+  std::string reason;
+  // The record id up to which the standby's store already has data. It must match the contents of the `own` argument of
+  // plan_load().
   kv::RecordId position;
   bool has_begun = false;
-  // The secret for signing tokens, which is used if the load enables auth. See add_user_changes().
+  // The secret for signing auth tokens, which is used if loading the snapshot enables auth in the standby. See
+  // add_user_changes().
   std::string token_key;
 };
 

@@ -12,16 +12,17 @@ namespace whitewater::standby {
 struct ForceVerdict {
   std::string refusal{};  // Why the forced promotion is refused, or an empty string if it is allowed.
   bool is_pending = false;
-  std::vector<std::string> caveats{};  // Reasons why the source may still be running although no member reaches it.
+  // Reasons why the standby's source cluster may still be running although no member of the standby can reach it.
+  std::vector<std::string> caveats{};
 };
 
 class SourceContact {
  public:
-  // How long requests must fail before the source counts as unreachable. A shorter failure may be just an election or a
-  // restart at the source.
+  // How long requests must fail before the cluster that the standby replicates counts as unreachable. A shorter failure
+  // may be just an election or a restart there.
   static constexpr base::Duration patience = base::seconds(3);
-  // How long a finding that the source has shut down stays valid. A source that comes back is considered down for at
-  // most this long.
+  // How long the standby trusts an observation that its source cluster has shut down. If that cluster comes back, it is
+  // considered down for at most this long.
   static constexpr base::Duration absence_lifetime = base::seconds(4);
 
   void on_answer();
@@ -32,20 +33,23 @@ class SourceContact {
 
   [[nodiscard]] bool wants_survey(base::Instant now) const;
   void on_survey(base::Instant now, Survey survey);
-  // Returns the members that could use the source in the last survey, if this leader cannot. Otherwise returns an empty
-  // set.
+  // If this leader cannot connect to the cluster that the standby replicates, returns the members that could when they
+  // last tried. Otherwise returns an empty set.
   [[nodiscard]] std::set<base::NodeId> better_leaders(base::Instant now) const;
-  // Returns whether the source has shut down. That is the case if, in a recent survey, every member that responded
-  // found at every address either no listener or a different cluster.
+  // Returns whether the cluster that the standby replicates has shut down. That is the case if the standby's members
+  // have recently tried all of that cluster's known addresses, and each member that reported back found only closed
+  // ports or a different cluster.
   [[nodiscard]] bool is_gone(base::Instant now) const;
-  // Decides whether a forced promotion is allowed, and schedules the survey of the members that the decision needs.
-  // `looks` is true if this leader still polls the source itself. `is_confirmed` is true if the operator states that
-  // the source is stopped, which counts only if no member can ask the source.
+  // Decides whether the standby may be forced to take over without its source cluster's cooperation. This requires that
+  // no member can reach the source, so the call also schedules an attempt by every member. `looks` is true if this
+  // leader still polls the source itself. `is_confirmed` is true if the operator states that the source is stopped,
+  // which counts only if no member has an address to try.
   [[nodiscard]] ForceVerdict judge_force(base::Instant now, bool looks, bool is_confirmed = false);
 
  private:
   std::optional<base::Instant> failing_since_;
-  // What each member last found when it tried to reach the source. It is cleared when the source answers again.
+  // What each member of the standby found when it last tried to reach the source cluster. It is cleared when that
+  // cluster answers this leader again.
   Survey survey_;
   base::Instant surveyed_at_;
   base::Instant force_wanted_until_;

@@ -1,5 +1,6 @@
-// Census tracks which clients still use the source directly. The leader keeps one for its whole term, so the check
-// before a promotion, `status` and the monitoring after a promotion all see the same data. It does no I/O.
+// Census tracks the clients that have not moved to a standby yet and still use the source cluster that it replicates.
+// The standby's leader keeps one Census for its whole term, and consults it before the standby takes over from the
+// source, afterwards, and for `status`. It does no I/O.
 #pragma once
 
 #include "standby/census/holders.hpp"
@@ -13,8 +14,8 @@ struct Census {
   Holders holders;
   Readers readers;
 
-  // Returns the clients that still use the source. Writers are left out after a promotion, because a fenced source
-  // accepts no writes.
+  // Returns the clients that bypass the standby and still use its source cluster. Clients that write are left out once
+  // the standby has taken over, because the source then refuses all writes.
   [[nodiscard]] Findings findings(base::Instant now, const kv::Store& store) const {
     Findings all;
     if (store.standby().is_standby()) writers.add_findings(now, all);

@@ -1,5 +1,5 @@
-// What a standby has found out about the clients that still use its source. Writers, Holders and Readers each
-// contribute findings. The code does no I/O.
+// A standby cluster replicates a source cluster, and tries to detect the clients that still use the source directly.
+// The types in this file describe such clients for the operator. The code does no I/O.
 #pragma once
 
 #include <string>
@@ -10,15 +10,16 @@
 
 namespace whitewater::standby {
 
-// How long a client of the source counts as active after it was last seen. Even an idle kube-apiserver writes every 10
-// s.
+// How long a client that uses the standby's source cluster directly counts as active after it was last seen there. Even
+// an idle kube-apiserver writes every 10 seconds.
 inline constexpr base::Duration quiet_time = base::seconds(15);
 inline constexpr std::size_t example_bytes_max = 120;
 
 struct Finding {
   std::string text;
   std::vector<std::string> examples{};  // Examples that illustrate `text`. They may contain keys.
-  base::Instant until{};                // When the finding lapses, unless the client is seen again.
+  // When this evidence of a client at the standby's source cluster expires, unless that client is seen there again.
+  base::Instant until{};
 
   // Adds an example, unless it is a duplicate or there are already three.
   void add_example(std::string example);

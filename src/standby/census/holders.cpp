@@ -9,12 +9,13 @@
 namespace whitewater::standby {
 namespace {
 
-// The tolerance for a lease's sampled expiry time. The source reports whole seconds, and its response takes a while to
-// arrive.
+// The tolerance for an expiry time that is computed from a LeaseTimeToLive response. The response contains only whole
+// seconds, and takes a while to arrive.
 constexpr base::Duration lease_time_error = base::milliseconds(1500);
 constexpr int samples_per_ttl = 10;
-// The number of leases that one round may sample, however few the source has. With many leases the rounds are further
-// apart, so each may sample more.
+// Each poll of the standby's source cluster queries the remaining time of up to `samples_min` leases, or of one in
+// every `leases_per_sample` if that is more. The limit grows because polls are less frequent when there are many
+// leases.
 constexpr std::size_t samples_min = 256;
 constexpr std::size_t leases_per_sample = 50;
 
@@ -24,8 +25,8 @@ base::Duration lease_time(std::int64_t seconds) {
 
 }  // namespace
 
-// Returns until when the last renewal shows that the holder still uses the source. Clients renew a lease after a third
-// of its TTL, or at least well before it expires.
+// Returns the time by which a holder that still uses the standby's source cluster would have renewed the lease there
+// again. Clients renew a lease after a third of its TTL, or at least well before it expires.
 base::Instant Holders::Lease::held_until() const { return *renewed_at + std::min(ttl, ttl / 2 + base::seconds(60)); }
 
 Holders::Lease* Holders::find(kv::LeaseId id) {
@@ -94,8 +95,8 @@ void Holders::on_times(std::span<const LeaseTime> times) {
     const base::Instant renewed_at = end - lease->ttl;
     const bool has_moved = lease->end && end > *lease->end + lease_time_error && time.remaining_seconds > 0;
     if (has_moved && renewed_at + lease_time_error >= lease->sampled_at) lease->renewed_at = renewed_at;
-    // The earliest expiry stays the reference until it has clearly moved, so that frequent renewals add up to a
-    // detectable change.
+    // Keep the earliest expiry seen until a new one exceeds it by more than `lease_time_error`. Frequent renewals each
+    // move the expiry only a little, and would otherwise never be detected.
     lease->end = has_moved ? end : std::min(end, lease->end.value_or(end));
     lease->sampled_at = time.at;
     lease->is_to_be_asked = true;
@@ -119,8 +120,8 @@ void Holders::on_answers(base::Instant now, const ForwardedQuestion& question,
         lease->forwarded_at = std::max(lease->forwarded_at, std::optional(now - *ago));
     }
     if (lease->forwarded_at && *lease->forwarded_at + lease_time_error >= lease->renewed_at) lease->renewed_at.reset();
-    // The flag depends on the time of the sample and not on the clock, so it does not lapse between samples. With many
-    // leases, the next sample may come only after this renewal has stopped counting.
+    // Compare with the time at which the lease was last queried, not with `now`. With many leases the next query may
+    // come only after held_until(), and a holder that still renews must not seem to have left in the meantime.
     lease->is_held = lease->renewed_at && lease->sampled_at < lease->held_until();
   }
 }

@@ -1,6 +1,9 @@
-// Holders detects the leases that clients renew directly at the source. A watch does not show renewals, so the leader
-// samples each lease's remaining time: a lease whose expiry has moved was renewed. The standby's members then report
-// whether they forwarded that renewal. The class does no I/O.
+// Holders detects the leases whose holders bypass a standby and renew them directly at the source cluster that it
+// replicates.
+//
+// A watch does not show renewals, so the standby's leader periodically asks the source for each lease's remaining time.
+// If the expiry has moved, the lease was renewed. The renewal was direct unless a member of the standby reports that it
+// forwarded it. The class does no I/O.
 #pragma once
 
 #include <span>
@@ -13,21 +16,24 @@ namespace whitewater::standby {
 
 class Holders {
  public:
-  // Updates the set of tracked leases. `leases` lists all leases of the source in ascending order.
+  // Updates the set of tracked leases. `leases` lists all leases of the standby's source cluster in ascending order.
   void on_list(base::Instant now, const kv::Store& store, const std::vector<kv::LeaseId>& leases);
-  // Records the source's Raft term. A new leader of the source extends every lease to its full TTL or more, which must
-  // not count as a renewal. Renewals that were seen earlier still count.
+  // Records the Raft term of the standby's source cluster. A leader change there postpones the expiry of every lease,
+  // which must not be mistaken for a renewal by a client. Renewals that were detected in earlier terms are kept.
   void on_term(std::uint64_t term);
   [[nodiscard]] bool is_listed(kv::LeaseId lease) const;
-  // Returns the leases to sample next: those whose last sample is the oldest relative to their TTL.
+  // Returns the leases whose remaining time should be queried next. It prefers those whose last query is the oldest
+  // relative to their TTL.
   [[nodiscard]] std::vector<kv::LeaseId> due(base::Instant now) const;
   [[nodiscard]] std::vector<kv::LeaseId> not_sampled_since(base::Instant time) const;
   void on_times(std::span<const LeaseTime> times);
 
-  // Adds to `question` the leases that were sampled since the members were last asked about them. After each on_term(),
-  // it also adds the leases that appear to be renewed at the source.
+  // Adds to `question` the leases for which the standby's members should report whether they forwarded a renewal. These
+  // are the leases whose remaining time was queried since the last report. After each on_term(), they include the
+  // leases that a client seems to renew directly at the source cluster.
   void ask(ForwardedQuestion& question);
-  // Records which renewals the standby's members have forwarded. `now` is the time at which they were asked.
+  // Records which lease renewals the standby's members have forwarded to the source cluster on behalf of clients. `now`
+  // is the time at which `question` was sent to the members.
   void on_answers(base::Instant now, const ForwardedQuestion& question, std::span<const ForwardedAnswer> answers);
   void add_findings(base::Instant now, const kv::Store& store, Findings& findings) const;
   [[nodiscard]] std::vector<kv::LeaseId> held_at_source() const;
@@ -37,13 +43,16 @@ class Holders {
     kv::LeaseId id = 0;
     base::Duration ttl{0};
     base::Instant sampled_at{};
-    // When the lease expires at the source, according to the samples from the source's current term.
+    // When the lease expires at the standby's source cluster, according to the remaining times that this cluster has
+    // reported in its current Raft term.
     std::optional<base::Instant> end{};
-    // When the lease was last renewed at the source. It is cleared if a member reports that it forwarded the renewal.
+    // When a client last renewed the lease directly at the standby's source cluster. It is cleared if the renewal turns
+    // out to have come through a member of the standby.
     std::optional<base::Instant> renewed_at{};
     std::optional<base::Instant> forwarded_at{};
     bool is_to_be_asked = false;
-    // True if the lease had a recent renewal at its last sample, and no member of the standby forwarded that renewal.
+    // True if the lease's holder still bypasses the standby. That is, the last query of the source cluster showed a
+    // recent renewal, and no member of the standby had forwarded it there.
     bool is_held = false;
 
     [[nodiscard]] base::Instant held_until() const;
@@ -51,7 +60,7 @@ class Holders {
   [[nodiscard]] Lease* find(kv::LeaseId id);
 
   std::uint64_t term_ = 0;
-  std::vector<Lease> leases_;  // The source's leases, in ascending order of id.
+  std::vector<Lease> leases_;  // The leases of the cluster that the standby replicates, in ascending order of id.
 };
 
 }  // namespace whitewater::standby

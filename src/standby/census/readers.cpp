@@ -31,8 +31,9 @@ std::optional<SourceMetrics> parse_metrics(std::string_view page) {
   return metrics.member != 0 ? std::optional(metrics) : std::nullopt;
 }
 
-// Each Alarm request cancels out one Range request. `etcdctl endpoint health`, which many Helm charts use as a probe,
-// reads a key and then lists the alarms, and it should not count as a client.
+// Counts client reads from the growth of each member's Range request counter, minus one for each Alarm request. The
+// subtraction excludes `etcdctl endpoint health`, which reads a key and then lists the alarms, and which many Helm
+// charts use as a probe.
 void Readers::on_scrape(base::Instant now, Scrape scrape, bool has_own_watch) {
   std::uint64_t reads = 0;
   watchers_ = 0;

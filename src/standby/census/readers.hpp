@@ -1,6 +1,7 @@
-// Readers detects the clients that only read or watch at the source, which only the source's metrics reveal. The
-// standby itself has one watch there and reads through transactions, so every other watcher and every Range request
-// belongs to a client. The class does no I/O.
+// Readers detects the clients that bypass a standby and read or watch directly at the source cluster that it
+// replicates. Such clients change no data, so they show up only in the source's metrics. The standby itself has one
+// watch there and reads through transactions, so every other watcher and every Range request belongs to a client. The
+// class does no I/O.
 #pragma once
 
 #include <map>
@@ -16,8 +17,8 @@ namespace whitewater::standby {
 
 class Readers {
  public:
-  // Records the metrics of the source's members. `has_own_watch` is true if the standby's own watch was open at any
-  // time during the scrape.
+  // Records the metrics that were scraped from the members of the standby's source cluster. `has_own_watch` is true if
+  // the standby's replication watch was open during the scrape, so that one watcher is not a client.
   void on_scrape(base::Instant now, Scrape scrape, bool has_own_watch);
   void add_findings(base::Instant now, Findings& findings) const;
 

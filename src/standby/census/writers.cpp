@@ -14,8 +14,8 @@ constexpr std::size_t recalled_max = 64;
 // from the store.
 constexpr std::size_t deletions_judged_max = 64;
 constexpr base::Duration visit_gap = base::seconds(5);
-// Two bursts of writes count as periodic if they are at most this far apart. A longer gap may be a coincidence, so it
-// takes a third burst after a similar gap.
+// Writes to a key count as periodic after only two bursts if these are at most this far apart. Bursts that are further
+// apart may be a coincidence, so they count as periodic only once a third follows after a similar gap.
 constexpr base::Duration short_period_max = base::seconds(120);
 // The upper bound for durations that another member reports, so that no sum overflows.
 constexpr std::uint64_t recalled_ms_max = 365ULL * 24 * 3600 * 1000;
@@ -24,8 +24,8 @@ base::Duration recalled_time(std::uint64_t ms) {
   return base::milliseconds(static_cast<std::int64_t>(std::min(ms, recalled_ms_max)));
 }
 
-// Returns whether the deletion of `key` at `revision` may be due to the end of its lease. The source makes such
-// deletions by itself, so they do not indicate a client.
+// Returns whether `key` may have been deleted at `revision` because its lease ended. A cluster makes such deletions by
+// itself, so they are no evidence that a client still writes to it.
 bool is_end_of_lease(const kv::Store& store, const std::vector<kv::LeaseId>& leases, const std::string& key,
                      kv::Revision revision) {
   const auto before = revision > store.compact_revision() ? store.pair_before(key, revision) : std::nullopt;
@@ -50,8 +50,9 @@ void Writers::begin(base::Instant now, const status::SourceWriters& earlier) {
   }
 }
 
-// Returns a bounded summary of the writers for the next leader. Names that were written repeatedly take priority, and
-// within each group directories come before keys.
+// Returns a bounded list of the keys and key prefixes that clients write directly at the source cluster, for the
+// standby's next leader. Those that were written repeatedly take priority, and within each group prefixes come before
+// keys.
 status::SourceWriters Writers::recall(base::Instant now) const {
   status::SourceWriters all{base::whole_ms(now - began_)};
   if (last_) all.last = {last_->key, base::whole_ms(now - last_->at)};
@@ -121,7 +122,8 @@ void Writers::on_write(const Write& write, bool is_forwarded) {
   }
 }
 
-// Evicts half of the table. Entries with only one burst of writes go first, and older entries go before newer ones.
+// Evicts half of the keys or key prefixes whose write times `table` tracks. Those with only one burst of writes so far
+// go first, and then the least recently written.
 void Writers::make_room(Rhythms& table) {
   const auto worth = [](const Rhythm& one) { return std::pair(one.period > base::Duration(0), one.last); };
   std::vector<std::pair<bool, base::Instant>> worths;

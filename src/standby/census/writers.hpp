@@ -1,6 +1,8 @@
-// Writers detects the clients that write directly to the source, from the revisions that no member of the standby has
-// forwarded. An old revision of this kind proves nothing, because its client may have moved to the standby since. But a
-// key or directory that is written periodically indicates a client that will write again. That client counts until its
+// Writers detects the clients that bypass a standby and write directly to the source cluster that it replicates. A
+// revision comes from such a client if no member of the standby has forwarded its write.
+//
+// A single direct write long ago proves nothing, because its client may have moved to the standby since. But periodic
+// direct writes to a key or a key prefix indicate a client that will write again. That client is reported until its
 // next write is overdue, or until the key is written through the standby. The class does no I/O.
 #pragma once
 
@@ -16,21 +18,23 @@ namespace whitewater::standby {
 
 class Writers {
  public:
-  // How long the leader waits before it asks the members whether they forwarded a revision. The response to a forwarded
-  // write may arrive after the watch has shown its revision.
+  // How long the standby's leader waits after it sees a new revision of the source cluster, before it asks the members
+  // whether one of them forwarded that write. A member knows the revision only once the source's response has arrived.
   static constexpr base::Duration answer_time = base::milliseconds(500);
 
-  // Starts the tracking, and takes over the writers that the previous leader knew.
+  // Starts tracking the clients that write directly to the standby's source cluster. `earlier` holds the ones that the
+  // standby's previous leader had detected.
   void begin(base::Instant now, const status::SourceWriters& earlier);
   [[nodiscard]] status::SourceWriters recall(base::Instant now) const;
 
   // Records a change from the watch. Only the first change of each revision is kept.
   void on_change(base::Instant now, const kv::Change& change);
-  // Adds to `question` the revisions up to `upto` that are old enough for the members to know whether they forwarded
-  // them.
+  // Adds to `question` the revisions up to `upto` that were seen at least `answer_time` ago. By then, a member of the
+  // standby that forwarded the write to the source cluster should know which revision it created.
   void ask(base::Instant now, kv::Revision upto, ForwardedQuestion& question);
-  // Records which revisions the members have forwarded. `leases` lists the source's leases as of the revision `upto`
-  // that was passed to ask(), or later.
+  // Records which revisions stem from writes that the standby's members forwarded to the source cluster, and attributes
+  // the other revisions to clients that write there directly. `leases` lists the source's leases as of the revision
+  // `upto` that was passed to ask(), or later.
   void on_answers(const kv::Store& store, const std::vector<kv::LeaseId>& leases, const ForwardedQuestion& question,
                   std::span<const ForwardedAnswer> answers);
   void add_findings(base::Instant now, Findings& findings) const;
@@ -61,8 +65,10 @@ class Writers {
 
   base::Instant began_;
   std::deque<Write> unjudged_;
-  std::optional<Write> last_;  // The last write that no member of the standby has forwarded.
-  // Keys and directories have separate tables, so that a flood of new keys does not evict the directories.
+  // The last write that a client sent directly to the source cluster, bypassing the standby.
+  std::optional<Write> last_;
+  // The timing of writes by key, and by directory (a key's prefix up to its last slash). The two maps are separate so
+  // that a flood of new keys does not evict the directories.
   Rhythms keys_;
   Rhythms directories_;
 };

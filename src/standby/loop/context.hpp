@@ -17,7 +17,8 @@ struct MemberContext {
   runtime::ReplicaLoop& replica;
   base::ClusterId cluster;
   LinkContext link;
-  std::string data_dir;  // The directory that holds the source's snapshot while it is being loaded.
+  // The directory in which a snapshot of the standby's source cluster is kept while it is being loaded.
+  std::string data_dir;
   base::Duration request_timeout;
   base::LogSink& sink;
   cluster::FeatureGate& features;

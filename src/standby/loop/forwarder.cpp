@@ -29,8 +29,9 @@ std::size_t memory_to_forward(const kv::Command& command) {
                               command);
 }
 
-// Returns the status that a client gets when its request fails at the source. Errors about the standby's own login are
-// replaced, because they would make the client log in again.
+// Returns the status that a client gets when its forwarded request fails at the standby's source cluster. Auth errors
+// are replaced: they concern the credentials with which the standby logs in there, but would make the client log in
+// again.
 api::Status status_for_client(const Failure& failure) {
   const api::GrpcCode code = failure.status.code;
   const bool is_of_login = code == api::GrpcCode::unauthenticated || code == api::GrpcCode::permission_denied ||
@@ -95,8 +96,8 @@ bool Forwarder::is_stale() const {
          meter_.is_stale(net::now());
 }
 
-// Waits for a load to finish, unless it is the first load. Waiting is worthwhile because the load of a single large
-// revision takes only a moment.
+// Waits, up to the request timeout, while the standby's store is inconsistent because a snapshot or a large revision is
+// only partly applied. A large revision takes only a moment. It does not wait for the standby's very first snapshot.
 net::Awaitable<void> Forwarder::wait_for_keys() {
   const base::Instant deadline = net::now() + context_.request_timeout;
   while (state().was_whole && state().is_loading && net::now() < deadline) {
@@ -123,8 +124,9 @@ net::Awaitable<Forwarder::FromSource<kv::CommandResponse>> Forwarder::forward(co
   if (call == ClientCall::write && forwarding_count_ >= forwarding_max)
     co_return api::to_status(api::Error::too_many_requests);
   const base::Instant give_up = net::now() + context_.request_timeout;
-  // The clients' own requests may use up the memory budget, so a forwarded copy waits only for the memory of other
-  // forwarded copies. Once admitted, it counts against the budget and so holds new requests back.
+  // Forwarding a write needs memory for copies of it. Waiting for the shared budget could block forever, because the
+  // waiting requests themselves may fill it. So wait only until other forwarded writes leave room, and then charge the
+  // copies to the budget to hold new requests back.
   const std::size_t bytes = call == ClientCall::write ? memory_to_forward(*command) : 0;
   while (bytes > 0 && forwarding_bytes_ > 0 && forwarding_bytes_ + bytes > context_.bodies.bytes_max() / 2) {
     if (net::now() >= give_up) co_return api::to_status(api::Error::too_many_requests);
@@ -149,8 +151,8 @@ net::Awaitable<Forwarder::FromSource<kv::CommandResponse>> Forwarder::forward(co
       co_await for_revision_.wait(Waiters::any_change, give_up);
       continue;
     }
-    // Catch up before forwarding a compaction, so that the standby's watch has received the history before the source
-    // discards it.
+    // Before forwarding a compaction to the source cluster, wait until the standby has replicated the source's current
+    // revision. Otherwise the source could discard revisions that the standby still needs.
     if (std::holds_alternative<kv::CompactionRequest>(*command)) {
       if (auto refused = co_await catch_up()) co_return std::move(*refused);
       if (route_of(state(), call) != Route::source) continue;
@@ -190,8 +192,9 @@ net::Awaitable<Forwarder::Written> Forwarder::finish(const kv::Command* command,
   co_return response;
 }
 
-// Copies the effect of a forwarded lease grant, revocation or compaction into the standby, because no watch carries
-// these. If the store refuses the command, the leader's next poll or the promotion copies the change.
+// Applies to the standby a lease grant, revocation or compaction that this member has forwarded to the source cluster,
+// because the replication watch does not carry these. A failure is ignored, because the standby's leader also polls the
+// source for such changes, periodically and before it takes over.
 net::Awaitable<void> Forwarder::copy_effect(const kv::Command* command, const kv::CommandResponse* response) {
   kv::MirrorTables leases{kv::MirrorTables::Cause::client};
   std::optional<kv::StandbyStep> step;

@@ -1,5 +1,6 @@
-// Forwarder serves the clients of one member of a standby by the rules of forwarding.hpp, over its own connection to
-// the source. It also measures how far this member lags behind the source. It runs on the replica's thread.
+// A standby cluster replicates a source cluster. On each member of the standby, a Forwarder sends the clients' writes
+// to the source over its own connection, following the rules in forwarding.hpp. It also measures how far this member
+// lags behind the source. It runs on the replica's thread.
 #pragma once
 
 #include "kv/auth_table.hpp"
@@ -15,12 +16,13 @@ class Forwarder final : public service::Standby {
   // `context` must outlive the Forwarder.
   explicit Forwarder(const MemberContext& context);
 
-  // Repeatedly asks the source for its revision, which linearizable reads and the lag measurement need. Runs until it
-  // is cancelled.
+  // Repeatedly asks the cluster that the standby replicates for its current revision, which linearizable reads and the
+  // lag measurement need. Runs until it is cancelled.
   net::Awaitable<void> measure();
   // Must be called when the store has a new revision or a new standby state. `is_state_new` is true in the second case.
   void on_store_changed(bool is_state_new);
-  // Records whether the leader last reported a CORRUPT alarm at the source that is not this standby's fence.
+  // Records whether the standby's source cluster has a CORRUPT alarm, according to the standby's leader. An alarm that
+  // this standby has raised there itself to stop writes does not count.
   void set_source_alarm(bool has_alarm) { has_source_alarm_ = has_alarm; }
 
   [[nodiscard]] Refusal withholds_keys() const override;
@@ -33,7 +35,8 @@ class Forwarder final : public service::Standby {
 
   [[nodiscard]] Link& link() { return link_; }
   [[nodiscard]] const LagMeter& meter() const { return meter_; }
-  // Returns why the last request for the source's revision failed, or an empty string if it succeeded.
+  // Returns why the last request for the current revision of the standby's source cluster failed, or an empty string if
+  // it succeeded.
   [[nodiscard]] const std::string& link_problem() const { return link_problem_; }
   [[nodiscard]] bool lacks_users() const { return needs_login_ && !context_.store().auth().is_enabled(); }
   [[nodiscard]] const ForwardedCalls& forwarded() const { return forwarded_; }
@@ -42,7 +45,8 @@ class Forwarder final : public service::Standby {
   using Written = boost::system::result<kv::CommandResponse, api::Status>;
 
   [[nodiscard]] const kv::StandbyState& state() const { return context_.store().standby(); }
-  // Returns whether the store holds data that was not loaded from the source, as it does after a restore from a backup.
+  // Returns whether the store holds data that it did not get by replication as a standby, as it does after a restore
+  // from a backup.
   [[nodiscard]] bool is_restored() const {
     return state().phase == kv::StandbyPhase::none && !context_.store().is_blank();
   }
@@ -63,7 +67,7 @@ class Forwarder final : public service::Standby {
   std::size_t forwarding_count_ = 0;
   std::size_t forwarding_bytes_ = 0;
   Waiters for_memory_;
-  bool needs_login_ = false;  // Whether the source has auth enabled.
+  bool needs_login_ = false;  // Whether the cluster that the standby replicates has auth enabled.
   bool has_source_alarm_ = false;
 };
 

@@ -12,7 +12,8 @@
 namespace whitewater::standby {
 namespace {
 
-// How often an idle watch checks whether its entries have been applied, and whether its connection is still usable.
+// While the replication watch delivers no events, the leader checks this often whether the log entries that it proposed
+// for earlier events have been applied, and whether the connection is still usable.
 constexpr base::Duration watch_look_interval = base::milliseconds(100);
 constexpr base::Duration inquiry_look_interval = base::milliseconds(100);
 constexpr std::size_t proposals_per_turn = 256;

@@ -1,6 +1,7 @@
-// LeaderLoop carries out the actions of a LeaderFsm, and concurrently runs the watch of the source and the background
-// queries. It makes no decisions itself. There is one for each term in which this member leads a standby, and it runs
-// on the replica's thread.
+// LeaderLoop does the I/O for the Raft leader of a standby, a cluster that replicates a source cluster. It carries out
+// the actions of a LeaderFsm, and concurrently runs the watch of the source's keys and the background queries. It makes
+// no decisions itself. There is one for each term in which this member is the leader, and it runs on the replica's
+// thread.
 #pragma once
 
 #include "standby/leader_fsm.hpp"
@@ -11,12 +12,13 @@ namespace whitewater::standby {
 
 class LeaderLoop {
  public:
-  // `context` and `forwarded` must outlive the LeaderLoop. `forwarded` records the requests that this member has
-  // forwarded to the source.
+  // `context` and `forwarded` must outlive the LeaderLoop. `forwarded` records the client requests that this member has
+  // forwarded to the cluster that the standby replicates.
   LeaderLoop(const MemberContext& context, base::Term term, const ForwardedCalls& forwarded,
              const status::SourceWriters& earlier);
 
-  // Runs the actions, the watch and the background queries until it is cancelled.
+  // Does all the work of a standby's leader until it is cancelled. It concurrently runs the actions and the background
+  // queries that LeaderFsm requests, and the watch that replicates the source cluster's keys.
   net::Awaitable<void> run();
   // Must be called when the store has a new revision or a new standby state. `is_state_new` is true in the second case.
   void on_store_changed(bool is_state_new);
@@ -55,10 +57,13 @@ class LeaderLoop {
   LeaderFsm fsm_;
   Link link_;
   SnapshotWork work_;
-  net::Event wake_;       // Notified to end an action::Wait early.
-  net::Event is_forced_;  // Notified on a forced promotion, to cancel an action that is waiting for the source.
+  net::Event wake_;  // Notified to end an action::Wait early.
+  // Notified when the operator forces the standby to take over from an unreachable source cluster. It cancels a request
+  // that is still waiting for that cluster.
+  net::Event is_forced_;
   kv::Revision awaited_revision_ = INT64_MAX;
-  std::optional<FollowFsm> follow_;  // Has a value while a watch of the source is running.
+  // Has a value while the watch that replicates the source cluster's keys is running.
+  std::optional<FollowFsm> follow_;
   bool is_watch_wanted_ = false;
   net::Event watch_order_;
   net::Event watch_ended_;

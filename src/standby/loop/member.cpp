@@ -158,8 +158,9 @@ net::Awaitable<bool> Member::until_no_standby() {
   co_return true;
 }
 
-// Takes from the leader's status the data that this member needs if it becomes the next leader. The list of writers is
-// removed from the status, because it contains keys that no report may show.
+// Saves the parts of the standby leader's status that this member needs if it becomes the next leader. `leader.writers`
+// is moved out of the status, because it contains the names of keys that clients have written, which no status report
+// may show.
 void Member::take_memory(status::StandbyLeader& leader) {
   forwarder_.set_source_alarm(leader.has_source_alarm);
   if (leader.writers) writers_.emplace(net::now(), *std::exchange(leader.writers, {}));
@@ -241,8 +242,8 @@ net::Awaitable<Member::Json> Member::handle_admin_request(status::StandbyOrder o
       co_return std::move(*refused);
     order = {};
   }
-  // Refuse the promotion if client certificates are required only because of the source's options. Removing these
-  // options afterwards would open the cluster to any client.
+  // A standby requires client certificates as long as --source-cert-file is set, even if its own listeners do not.
+  // Refuse the promotion in that case, because removing the option afterwards would open the cluster to any client.
   const status::StandbyReport before = report();
   const bool would_open = before.lacks_certificates && !before.is_open;
   if (would_open &&

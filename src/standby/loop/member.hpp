@@ -1,7 +1,9 @@
-// Member runs everything that one member does for a standby. It forwards clients' requests, follows the source while it
-// is the Raft leader, keeps the source fenced after a promotion, and responds to the operator. It is idle in a cluster
-// that is not a standby and has no source. The server creates it once the replica exists, and it runs on the replica's
-// thread.
+// The class Member runs the tasks of this process in a standby, a cluster that replicates a source cluster until it
+// takes over. It forwards clients' requests to the source and responds to the operator. On the Raft leader it also
+// replicates the source's data, and after the takeover it keeps the source from accepting writes.
+//
+// It is idle in a cluster that is not a standby and has no source. The server creates it once the replica exists, and
+// it runs on the replica's thread.
 #pragma once
 
 #include <memory>
@@ -27,8 +29,8 @@ class Member {
   // Must be called when the store's revision or standby state may have changed. See replica::Effects::revision.
   void on_revision();
 
-  // Returns the interface through which the services reach the source, or null while this cluster accepts writes
-  // itself.
+  // Returns the interface through which the API services forward requests to the cluster that this standby replicates.
+  // Returns null if this cluster accepts writes itself.
   [[nodiscard]] service::Standby* standby() { return is_standby() || is_restored() ? &forwarder_ : nullptr; }
   // Returns the standby's status. It includes what the leader has reported within the last few seconds.
   [[nodiscard]] status::StandbyReport report() const;
@@ -45,8 +47,9 @@ class Member {
     const kv::Store& store = context_.store();
     return store.standby().is_standby() || (has_source() && store.is_blank());
   }
-  // Returns whether this cluster has a source but was restored from a backup. Backups omit the standby state, so the
-  // cluster may be a former standby whose source has accepted more writes since (hazard S127).
+  // Returns whether this cluster is configured to replicate a source cluster, but was restored from a backup. A backup
+  // does not record whether it was taken from a standby. So this may be a copy of a standby whose source has accepted
+  // more writes since (hazard S127).
   [[nodiscard]] bool is_restored() const {
     return context_.is_rebuilt && has_source() && context_.store().standby().phase == kv::StandbyPhase::none &&
            !context_.store().is_blank();
@@ -73,7 +76,8 @@ class Member {
   Waiters for_state_;
   base::Instant started_ = net::now();
   std::optional<status::StandbyLeader> leader_status_;
-  // The clients that write directly to the source, as a leader last reported them, and the time of that report.
+  // The clients that bypass the standby and write directly to its source cluster, as the standby's leader last reported
+  // them, and the time of that report.
   std::optional<std::pair<base::Instant, status::SourceWriters>> writers_;
 };
 

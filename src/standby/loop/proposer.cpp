@@ -5,10 +5,12 @@
 namespace whitewater::standby {
 namespace {
 
-// The limits on proposals in flight. They are lower than what a replica accepts with the smallest memory setting.
+// The limits on the number and the total size of proposals in flight. Both are lower than what a replica accepts with
+// the smallest memory setting, so that it does not reject these proposals as too many requests.
 constexpr std::size_t proposals_under_way_max = 2048;
 constexpr std::size_t proposal_bytes_under_way_max = 2UL << 20;
-// The number of bytes by which a command may exceed the client request that the source accepted.
+// The number of bytes by which the log command for a replicated write may exceed the client's original request to the
+// source cluster.
 constexpr std::size_t step_overhead_bytes = 128;
 constexpr base::Duration room_patience = base::seconds(60);
 constexpr base::Duration room_pause = base::milliseconds(20);
@@ -71,8 +73,9 @@ net::Awaitable<Answer<void>> Proposer::propose(std::string command) {
   }
 }
 
-// Proposes an empty transaction as a barrier, because every version can decode that command. It does not matter if the
-// store refuses it.
+// Proposes a no-op and waits for it. Entries are applied in order, so every earlier proposal has then been applied or
+// never will be. The no-op is an empty transaction, which every version can decode, and it does not matter if the store
+// refuses it.
 net::Awaitable<Answer<void>> settle(const MemberContext* context, base::Term term) {
   Proposer proposer(*context, term);
   auto answer = co_await proposer.propose(kv::encode_command(kv::TxnRequest{}));

@@ -22,7 +22,8 @@ class Proposer {
   net::Awaitable<Answer<void>> finish();
   // Proposes a single command and waits until it is applied. It retries while the log has no room for the command.
   net::Awaitable<Answer<void>> propose(std::string command);
-  // Returns whether the store has refused a revision of the source because it does not follow from the standby's keys.
+  // Returns whether the standby's store has rejected a replicated revision because its changes are inconsistent with
+  // the keys that the store holds.
   [[nodiscard]] bool has_met_contradiction() const { return has_met_contradiction_; }
 
  private:

@@ -17,8 +17,8 @@ namespace {
 
 namespace pb = ::etcdserverpb;
 
-// The timeout for the first bytes of a snapshot. It is long because a Whitewater source reads its whole store before it
-// sends anything.
+// The timeout for the first bytes of a snapshot download. It is long because a Whitewater server, unlike etcd, reads
+// its whole store before it sends anything.
 constexpr base::Duration first_bytes_patience = base::seconds(600);
 constexpr base::Duration snapshot_patience = base::seconds(30);
 constexpr base::Duration source_look_interval = base::seconds(1);
@@ -139,7 +139,8 @@ net::Awaitable<Answer<void>> SnapshotJob::receive(Connection* connection) {
     if (!has_come && call->end() && call->end()->code == 0U) co_return co_await write_out(0);
     if (!has_come) co_return has_come.error();
     if (!*has_come) {
-      // Check that the source's member is still alive. A refusal of an expired token also proves that.
+      // No data has arrived, so check that the server which sends the snapshot is still alive. An error about an
+      // expired auth token also proves that it is.
       const auto seen = co_await connection->sight(nullptr, net::now() + snapshot_patience);
       if (!seen && !seen.error().wants_login) co_return seen.error();
       continue;
@@ -154,8 +155,9 @@ net::Awaitable<Answer<void>> SnapshotJob::receive(Connection* connection) {
   co_return Failure{Failure::Kind::unknown, "the source has stopped sending its snapshot"};
 }
 
-// Downloads the source's snapshot over a separate connection, so that it does not delay the watch and the forwarded
-// requests. A CORRUPT alarm in the snapshot is ignored here, because the leader's poll of the source checks the alarms.
+// Downloads a snapshot of the cluster that the standby replicates. It uses a separate connection, so that it does not
+// delay replication or clients' requests. A CORRUPT alarm in the snapshot is ignored here, because the standby's leader
+// polls that cluster's alarms anyway.
 net::Awaitable<Answer<void>> SnapshotJob::save() {
   note("saving the snapshot", 0, 0);
   Link link(context_.link);

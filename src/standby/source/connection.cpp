@@ -20,7 +20,8 @@ bool asks_for_login(const api::Status& status) {
   return std::ranges::any_of(login_errors, [&](api::Error error) { return says(status, error); });
 }
 
-// Escapes unprintable bytes, because the source's error messages end up in the log and on the operator's terminal.
+// Escapes unprintable bytes, because error messages from a remote cluster end up in the log and on the operator's
+// terminal.
 std::string printable(std::string_view text) {
   return base::hex_escaped(text, [](unsigned char c) { return c >= ' ' && c <= '~'; });
 }
@@ -89,8 +90,8 @@ Failure Connection::failure_of(const std::optional<net::GrpcEnd>& end) {
           "the source " + name_ + " does not serve: " + printable(status.message), status};
 }
 
-// Classifies the reason for which the source cancelled a watch. The reason is an error message, possibly prefixed with
-// its code. After a token error, the connection logs in again before the next watch.
+// Classifies the reason for which the remote server cancelled a watch. The reason is an error message, possibly
+// prefixed with its code. After an error about the auth token, the connection logs in again before the next watch.
 Failure Connection::failure_of_watch(const std::string& cancel_reason) {
   const auto is_cause = [&](api::Error error) { return cancel_reason.ends_with(api::error_row(error).message); };
   if (!token_.empty() && std::ranges::any_of(login_errors, is_cause)) {
@@ -119,7 +120,8 @@ net::Awaitable<Answer<void>> Connection::read(Call* call, Message* response, bas
   co_return Answer<void>();
 }
 
-// This also waits for the end of the call, because the source logs a message if a client cancels a call.
+// After the response has arrived, this waits for the server to end the gRPC call. Dropping the call earlier would
+// cancel it, and the server would log a message about that.
 net::Awaitable<Answer<std::string>> Connection::read_last(Call* call, Message* response, base::Instant deadline) {
   const base::Instant began = net::now();
   auto message = co_await call->next(deadline);
@@ -172,8 +174,8 @@ net::Awaitable<Answer<Sighting>> Connection::sight(pb::StatusResponse* status, b
   if (sighting.cluster == 0) co_return failure_of(net::GrpcEnd{{}, "its answer names no cluster"});
   if (status == nullptr) co_return sighting;
   if (auto asked = co_await ask_status(status, std::max(deadline, soon())); !asked) co_return asked.error();
-  // The Raft index counts only if the same member served the read. A proxy may have sent the two requests to different
-  // members.
+  // Use the Raft index from the Status response only if it comes from the member that reported the revision in `read`.
+  // A proxy may have sent the two requests to different members.
   if (status->header().member_id() == read.header().member_id()) sighting.index = status->raftindex();
   co_return sighting;
 }

@@ -1,5 +1,5 @@
-// Connection makes gRPC calls to one member of the source, and classifies their failures. It is closed when its last
-// owner releases it. It runs on the reactor thread.
+// Connection makes gRPC calls from a standby to one member of the source cluster that it replicates, and classifies
+// their failures. It is closed when its last owner releases it. It runs on the reactor thread.
 #pragma once
 
 #include <memory>
@@ -22,8 +22,9 @@ namespace whitewater::standby {
 
 using Message = google::protobuf::MessageLite;
 
-// The adaptive timeout for requests to the source. If a member of the source exceeds it, the standby moves on to the
-// next member. All members of an overloaded source are slow, so each slow response raises the timeout for a while.
+// The adaptive timeout for requests from a standby cluster to the source cluster that it replicates. If a member of the
+// source exceeds it, the standby moves on to the next member. All members of an overloaded source are slow, so each
+// slow response raises the timeout for a while.
 class Patience {
  public:
   static constexpr base::Duration shortest = base::seconds(2);
@@ -75,13 +76,13 @@ class Connection {
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response,
                                    base::Instant deadline);
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response);
-  // Reads a range inside a transaction, so that every Range request in the source's metrics belongs to a client. It
-  // falls back to a plain Range request if necessary, because older etcd releases refuse all transactions while they
-  // are over their quota.
+  // Reads a range from the standby's source cluster, wrapped in a transaction. The standby detects clients of that
+  // cluster by its Range request counter, so its own reads must not increase the counter. It falls back to a plain
+  // Range request if necessary, because older etcd releases refuse all transactions while they are over their quota.
   net::Awaitable<Answer<void>> range(const etcdserverpb::RangeRequest* request, etcdserverpb::RangeResponse* response,
                                      base::Instant deadline);
-  // Makes a linearizable read to learn the source's cluster id and revision. If `status` is not null, it also fetches
-  // the member's status, which supplies the Raft index.
+  // Makes a linearizable read to learn the id and revision of the cluster at the other end of this connection. If
+  // `status` is not null, it also fetches the connected member's status, which supplies the Raft index.
   net::Awaitable<Answer<Sighting>> sight(etcdserverpb::StatusResponse* status, base::Instant deadline);
   // Fetches the member's status. This works even if the member has no leader.
   net::Awaitable<Answer<void>> ask_status(etcdserverpb::StatusResponse* status, base::Instant deadline);

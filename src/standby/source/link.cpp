@@ -14,7 +14,7 @@ namespace {
 namespace pb = ::etcdserverpb;
 using Kind = Failure::Kind;
 
-// The extra time that a login may take, because the source checks the password with bcrypt.
+// The extra time that a login may take, because the remote server checks the password with bcrypt.
 constexpr base::Duration login_patience = base::seconds(3);
 
 Failure unreachable(const std::string& name, const std::string& why, bool is_absent) {
@@ -39,8 +39,8 @@ net::Awaitable<Answer<std::vector<SourceAddress>>> Link::resolve(options::Source
   if (places->empty()) co_return unreachable(describe(endpoint), "its name has no address", true);
   std::vector<SourceAddress> addresses;
   for (const net::Endpoint& place : *places) addresses.push_back({endpoint, place});
-  // Sort the addresses, because DNS rotates them. Otherwise the next index could point to the address that has just
-  // failed.
+  // Sort the addresses, because DNS rotates them. connect_anew() steps through this list by index across lookups, and
+  // could otherwise land on the address that has just failed.
   std::ranges::sort(addresses, std::less(), &SourceAddress::place);
   co_return addresses;
 }
@@ -109,8 +109,8 @@ net::Awaitable<Connected> Link::connect_to(SourceAddress address) {
   pb::StatusResponse status;
   const auto sighting = co_await connection->sight(&status, connection->soon());
   if (!sighting && says(sighting.error().status, api::Error::no_leader)) {
-    // If the endpoint leads to this standby itself, the read fails with "no leader". The cluster id in the status
-    // reveals that case.
+    // "No leader" is also what this standby answers if the endpoint mistakenly points at the standby itself. Detect
+    // that by comparing the cluster id in the Status response with this cluster's own.
     (void)co_await connection->ask_status(&status, connection->soon());
     if (status.header().cluster_id() == expected.own_cluster.value) co_return own_cluster_as_source();
   }
@@ -120,8 +120,8 @@ net::Awaitable<Connected> Link::connect_to(SourceAddress address) {
   co_return connected;
 }
 
-// Tries the source's addresses in turn until one works. The next call resumes where this one stopped, so that the
-// deadline does not keep any address from ever being tried.
+// Tries the addresses of the standby's source cluster in turn, until one works or the deadline passes. The next call
+// resumes where this one stopped, so that every address is tried eventually.
 net::Awaitable<Connected> Link::connect_anew(base::Instant deadline) {
   const auto& endpoints = context_.source.endpoints;
   std::optional<Failure> worst;
@@ -144,8 +144,8 @@ net::Awaitable<Connected> Link::connect_anew(base::Instant deadline) {
 }
 
 net::Awaitable<Connected> Link::connect(base::Instant deadline) {
-  // The cluster id is checked again, because a connection from before the first load may lead to a different cluster
-  // than the one that was loaded.
+  // Check the cluster id of an existing connection again. It may have been opened while the standby was empty and
+  // accepted any cluster, and the standby may since have loaded another cluster's snapshot.
   const auto is_good = [&] {
     const std::uint64_t followed = connection_ ? context_.expectation().mark.cluster : 0;
     return connection_ && connection_->is_usable() && (followed == 0 || followed == connection_->cluster());

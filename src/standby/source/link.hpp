@@ -1,6 +1,7 @@
-// Link manages the connection from a member of a standby to its source. It tries every address of every endpoint in
-// turn, logs in, and verifies that the cluster which answers is the one that the store has followed. connect() returns
-// only connections that have passed judge_source(). It runs on the reactor thread.
+// A standby cluster replicates a source cluster, and Link manages one member's connection to that source. It tries
+// every address of every endpoint in turn, logs in, and verifies that the cluster which answers is the one that the
+// store's data came from. connect() returns only connections that have passed judge_source(). It runs on the reactor
+// thread.
 #pragma once
 
 #include <functional>
@@ -41,8 +42,8 @@ class Link {
   // Returns the current connection if it is usable, and otherwise opens a new one.
   net::Awaitable<Connected> connect(base::Instant deadline);
   net::Awaitable<Connected> connect() { return connect(patience_->deadline()); }
-  // Runs `work(connection)`, and retries it once if the source demands a new login. The retry is safe because the
-  // source checks the token before it acts. If connecting fails, the Failure has no gRPC status.
+  // Runs `work(connection)`, and retries it once if the remote server demands a new login. The retry is safe because
+  // the server checks the auth token before it acts. If connecting fails, the Failure has no gRPC status.
   template <class Work, class Result = typename std::invoke_result_t<Work&, Connection*>::value_type>
   net::Awaitable<Result> use(Work work) {
     for (bool is_last = false;; is_last = true) {
@@ -53,15 +54,18 @@ class Link {
       if (answer || is_last || !answer.error().wants_login) co_return answer;
     }
   }
-  // Forwards a client's request to the source, and reads the response. The request is retried only if the source has
-  // certainly not acted on it. It is refused if the source has auth enabled and the standby does not yet, because an
-  // unauthenticated client would then act with the standby's login.
+  // Forwards a client's request to the source cluster that this standby replicates, and reads the response. The request
+  // is retried only if the source has certainly not acted on it.
+  //
+  // The request is sent with the standby's own credentials. It is therefore refused if the source has enabled auth and
+  // the standby has not copied that yet, because nobody would check the client's permissions.
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response,
                                    base::Instant deadline);
   // Drops the current connection. Calls that are in flight on it continue.
   void disconnect() { connection_.reset(); }
   [[nodiscard]] bool has_token() const { return connection_ && connection_->has_token(); }
-  // Makes the next request log in again, which reveals whether the source still has auth enabled.
+  // Makes the next request log in again. The response to the login shows whether the remote cluster still has auth
+  // enabled, because it is an error if not.
   void ask_for_login() {
     if (connection_) connection_->ask_for_login();
   }
@@ -69,13 +73,13 @@ class Link {
   [[nodiscard]] const LinkContext& context() const { return context_; }
 
   // Resolves an endpoint to its addresses. This function and the next four are the steps of connect(). They are public
-  // for callers that need a particular member of the source, whatever data it holds.
+  // for callers that must reach one particular address, without connect()'s check of the cluster's id and revision.
   net::Awaitable<Answer<std::vector<SourceAddress>>> resolve(options::SourceEndpoint endpoint) const;
   // Returns the TLS context for `endpoint`, or null if the endpoint does not use TLS.
   net::Awaitable<Answer<net::SharedContext>> tls_for(options::SourceEndpoint endpoint, bool offers_http2) const;
   net::Awaitable<Connected> dial(SourceAddress address) const;
-  // Logs in with the configured user and password. Returns the token, or nullopt if the source does not have auth
-  // enabled.
+  // Logs in with the configured user and password. Returns the token, or nullopt if the remote cluster does not have
+  // auth enabled.
   net::Awaitable<Answer<std::optional<std::string>>> authenticate(Connection* connection) const;
   // Logs in and stores the token in the connection. It does nothing if no password is configured.
   net::Awaitable<Answer<void>> log_in(Connection* connection) const;

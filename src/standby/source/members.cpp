@@ -21,7 +21,7 @@ constexpr std::size_t addresses_max = 64;
 constexpr std::size_t url_bytes_max = 300;
 constexpr base::Duration probe_time = base::seconds(4);
 constexpr std::size_t metrics_bytes_max = 8UL << 20;
-// The timeout for a HashKV request, which makes the source read its whole database.
+// The timeout for a HashKV request, which makes the remote member read its whole database.
 constexpr base::Duration hash_patience = base::seconds(300);
 constexpr int comparisons_max = 3;
 // The number of bytes that etcd's gRPC server accepts on top of --max-request-bytes. etcd enforces the exact value of
@@ -36,8 +36,8 @@ net::Awaitable<void> visit_all(std::vector<Item> items, Visit visit) {
   co_await tasks.join();
 }
 
-// Visits the members of the source by calling `try_address` for each address. The callback returns the id of the member
-// that it reached there, or zero if it reached none.
+// Visits the members of the cluster that the standby replicates, by calling `try_address` for each of their addresses.
+// The callback returns the id of the member that it reached there, or zero if it reached none.
 class Round {
  public:
   using TryAddress = std::function<net::Awaitable<std::uint64_t>(SourceAddress)>;
@@ -48,8 +48,8 @@ class Round {
     return visit_all(std::move(endpoints), std::bind_front(&Round::try_endpoint, this));
   }
   net::Awaitable<void> try_advertised(const std::vector<std::string>& urls);
-  // Tries the configured endpoints, and then the advertised URLs of the remaining members. Returns the names of the
-  // members that it did not reach.
+  // Calls `try_address_` for every configured endpoint of the source cluster, and then for the advertised URLs of each
+  // member that was not reached that way. Returns the names of the members that it still did not reach.
   net::Awaitable<std::vector<std::string>> try_all();
 
   std::vector<std::string> unresolved;  // The endpoints whose DNS lookup failed although their name may exist.
@@ -72,9 +72,9 @@ net::Awaitable<void> Round::try_endpoint(options::SourceEndpoint endpoint) {
 
 net::Awaitable<void> Round::try_one(SourceAddress address) { met_.insert(co_await try_address_(std::move(address))); }
 
-// Returns whether a URL that the source advertises may be tried. It must match a configured endpoint in its use of TLS
-// and in being local or not. This keeps the password from being sent without the TLS that the operator chose, or to
-// this machine because a member advertises its default URL.
+// Returns whether the standby may connect to a client URL from its source cluster's member list. The URL must match a
+// configured endpoint in its use of TLS, so that the password is never sent without the TLS that the operator chose. It
+// must also match in being local or not, because a remote member may advertise the default URL, which is localhost.
 bool Round::may_try(const options::SourceEndpoint& advertised) const {
   const auto is_local = [](const options::SourceEndpoint& one) {
     return base::is_loopback_host(one.address.host) || base::is_wildcard_host(one.address.host);
@@ -123,8 +123,9 @@ net::Awaitable<std::vector<std::string>> Round::try_all() {
   co_return missing;
 }
 
-// Records in `reach` whether the source answers at `address`. Any gRPC response counts unless it comes from another
-// cluster. Errors count too, because a member without a leader cannot log anybody in.
+// Records in `reach` whether the standby's source cluster is running at `address`. Any gRPC response counts unless it
+// comes from another cluster. Even an error counts: the probe does not log in, because a running member without a
+// leader could not process a login.
 net::Awaitable<std::uint64_t> probe_address(Link* link, Reach* reach, SourceAddress address) {
   const std::string name = describe(address);
   const base::Instant deadline = net::now() + probe_time;
@@ -182,8 +183,9 @@ net::Awaitable<std::uint64_t> open_copy(Link* link, Copies* copies, SourceAddres
   co_return status.header().member_id();
 }
 
-// Reads the revision of one member of the source, and its hash at the revision `hashed` unless that is zero. It logs in
-// again first, because the token may have expired since the last request.
+// Reads the current revision of one member of the standby's source cluster. If `hashed` is not zero, it also requests
+// the member's HashKV for that revision. It logs in again first, because the token may have expired since the last
+// request.
 net::Awaitable<void> read_copy(Link* link, kv::Revision hashed, Copy* copy) {
   Connection* connection = copy->connection.get();
   copy->facts.hash.reset();
@@ -214,9 +216,9 @@ net::Awaitable<void> compare_members(Link* link, std::vector<Copy*> copies, Audi
       "the keys of the source's members could not be compared: they run different releases, compact, or tell no hash");
 }
 
-// Returns whether the source accepts a transaction of the given size. etcd does not report its limits, so the caller
-// probes them with a transaction just over this cluster's limit. The transaction has only comparisons, so it changes
-// nothing.
+// Returns whether the standby's source cluster accepts a transaction of the given size. etcd does not report its
+// limits, so this is how the standby finds out whether clients may be sending larger requests than it would accept
+// itself. The transaction has only comparisons, so it changes nothing.
 net::Awaitable<bool> takes_txn(Link* link, std::uint64_t ops, std::uint64_t value_bytes) {
   pb::TxnRequest request;
   for (std::uint64_t i = 0; i < ops; ++i) {
@@ -262,8 +264,8 @@ net::Awaitable<Reach> probe_source(const LinkContext* context) {
   Link link(*context);
   Reach reach{.knows_members = !context->advertised->empty(), .can_ask = !context->source.endpoints.empty()};
   Round round(link, std::bind_front(probe_address, &link, &reach));
-  // At advertised addresses, only an answer counts. The source may advertise a network that this cluster can never
-  // reach, so silence there means nothing.
+  // A response from an address in the source cluster's member list proves that the cluster is running. A timeout there
+  // is ignored, because the address may be in a network that the standby can never reach.
   Reach beyond;
   Round of_advertised(link, std::bind_front(probe_address, &link, &beyond));
   net::TaskGroup tasks(context->tasks.executor());

@@ -1,6 +1,7 @@
-// The queries that go to every member of the source, whereas all other requests go to just one. Each address of
-// source_endpoints is tried first. A member that is not found there is tried at the URLs that it advertises. These
-// functions never fail: their results state what they could not find out. They run on the reactor thread.
+// The queries that a standby sends to every member of the source cluster that it replicates, whereas its other requests
+// go to just one. Each address of source_endpoints is tried first. A member that is not found there is tried at the
+// URLs that it advertises. These functions never fail: their results state what they could not find out. They run on
+// the reactor thread.
 #pragma once
 
 #include "standby/source/link.hpp"
@@ -11,12 +12,14 @@ struct OwnLimits {
   std::uint64_t txn_ops = 0;
   std::uint64_t request_bytes = 0;
   std::uint64_t quota_bytes = 0;
-  bool compacts = false;           // Whether this cluster has automatic compaction enabled.
-  bool was_compacted = false;      // Whether the standby has copied a compaction from the source.
-  bool asks_certificates = false;  // Whether this cluster requires client certificates because the source does.
+  bool compacts = false;       // Whether this cluster has automatic compaction enabled.
+  bool was_compacted = false;  // Whether the standby has copied a compaction from the source.
+  // Whether this standby requires client certificates because the cluster that it replicates does.
+  bool asks_certificates = false;
 };
 
-// Tries every address of the source over new connections, and returns which of them answer.
+// Tries every address of the cluster that the standby replicates, over new connections, and returns which of them
+// answer.
 net::Awaitable<Reach> probe_source(const LinkContext* context);
 net::Awaitable<Scrape> scrape_source(Link* link);
 net::Awaitable<Audit> audit_source(const LinkContext* context, OwnLimits own);

@@ -42,8 +42,8 @@ pb::AlarmRequest corrupt_alarm(pb::AlarmRequest::AlarmAction action, std::uint64
   return request;
 }
 
-// Adds the source's CORRUPT alarms to `view`. Listing alarms costs an entry in etcd's log, so they are listed only if
-// the status mentions such an alarm.
+// Adds the CORRUPT alarms of the standby's source cluster to `view`. Listing alarms costs an entry in etcd's log, so
+// they are listed only if `status` mentions such an alarm.
 net::Awaitable<Answer<void>> add_alarms(Connection* connection, const pb::StatusResponse* status, SourceView* view) {
   const auto is_corrupt = [](const std::string& error) { return error.find("CORRUPT") != std::string::npos; };
   if (std::ranges::none_of(status->errors(), is_corrupt)) co_return Answer<void>();
@@ -56,11 +56,12 @@ net::Awaitable<Answer<void>> add_alarms(Connection* connection, const pb::Status
   co_return Answer<void>();
 }
 
-// Adds the source's compaction revision to `view` if it is beyond the standby's (`own`). etcd reveals that revision
-// only when it refuses a watch. A watch that it accepted would make it read its whole history, so a read first checks
-// that the watch will be refused.
+// Adds the source cluster's compaction revision to `view` if it is beyond the standby's (`own`). etcd reveals that
+// revision only by refusing a watch that starts before it. An accepted watch would make etcd read its whole history, so
+// the watch is opened only after a read at `own` has failed as compacted.
 net::Awaitable<Answer<void>> add_compaction(Connection* connection, kv::Revision own, SourceView* view) {
-  // The standby can be ahead of the source after a forced promotion.
+  // A standby that was forced to take over has made its own writes, so it may have compacted beyond the last revision
+  // of the cluster that it used to replicate.
   if (own > view->sighting.revision) co_return Answer<void>();
   pb::RangeRequest range;
   range.set_key(std::string(1, '\0'));
@@ -84,8 +85,8 @@ net::Awaitable<Answer<void>> add_compaction(Connection* connection, kv::Revision
   co_return Answer<void>();
 }
 
-// Adds the source's leases to `view`. etcd lists them from the member's local memory, so the caller must first make a
-// linearizable read to bring that member up to date.
+// Adds the leases of the standby's source cluster to `view`. etcd lists leases from the local memory of whichever
+// member is asked, so the caller must first make a linearizable read on `connection` to bring that member up to date.
 net::Awaitable<Answer<void>> add_leases(Link* link, Connection* connection, SourceView* view) {
   const auto call = connection->open("/etcdserverpb.Lease/LeaseLeases", pb::LeaseLeasesRequest());
   const auto bytes = co_await connection->read_last(call.get(), nullptr, connection->soon());
@@ -165,8 +166,9 @@ net::Awaitable<Answer<SourceView>> view_of(Link* link, action::Look look, Connec
   co_return view;
 }
 
-// Returns whether the source refuses writes, by deleting an empty range, which changes nothing. Only a write proves the
-// fence, because etcd 3.4 and 3.5 can list the alarm and still accept writes.
+// Returns whether the remote cluster refuses writes because of a CORRUPT alarm. It deletes an empty range, which
+// changes nothing. Listing the alarms is not enough, because etcd 3.4 and 3.5 can list that alarm and still accept
+// writes.
 net::Awaitable<Answer<bool>> refuses_writes(Connection* connection) {
   pb::DeleteRangeRequest nothing;
   nothing.set_key("b");
@@ -176,8 +178,8 @@ net::Awaitable<Answer<bool>> refuses_writes(Connection* connection) {
   co_return !written;
 }
 
-// Checks the source's fence through the Status method. It reports the alarms too, and unlike the Alarm method it adds
-// no entry to the source's log.
+// Checks whether the source cluster still has the CORRUPT alarm with which the standby blocks its writes. The check
+// uses the Status method, which reports alarms without adding an entry to the source's log as the Alarm method would.
 net::Awaitable<Answer<FenceView>> fence_view_of(Link* link, action::LookAtFence look, Connection* connection) {
   pb::StatusResponse status;
   const auto sighting = co_await judged_sight(link, connection, &status);
@@ -192,7 +194,8 @@ net::Awaitable<Answer<FenceView>> fence_view_of(Link* link, action::LookAtFence 
     if (!refuses) co_return refuses.error();
     view.is_fenced = *refuses;
   }
-  // If the fence is missing, skip the lease list, so that a long list does not delay raising the fence again.
+  // If the source cluster accepts writes again, return without listing its leases. A long list would delay the CORRUPT
+  // alarm that the standby must raise again to stop those writes.
   if (!view.is_fenced || !look.lists_leases) co_return view;
   SourceView listed;
   if (auto added = co_await add_leases(link, connection, &listed); !added) co_return added.error();
@@ -237,8 +240,8 @@ net::Awaitable<Answer<void>> change_alarm(pb::AlarmRequest::AlarmAction action, 
   co_return failure;
 }
 
-// Raises the CORRUPT alarm, and checks that the source refuses writes. If etcd lists the alarm but still accepts
-// writes, the alarm is cleared and raised once more.
+// Raises the CORRUPT alarm at the standby's source cluster, and checks that this cluster now refuses writes. If etcd
+// lists the alarm but still accepts writes, the alarm is cleared and raised once more.
 net::Awaitable<Answer<void>> fence(std::uint64_t id, Connection* connection) {
   for (const bool is_first : {true, false}) {
     Answer<void> changed =

@@ -1,5 +1,5 @@
-// The functions that query a standby's source, and that raise or lift its fence. Each makes a few calls to etcd's API.
-// They run on the reactor thread.
+// The functions with which a standby queries the source cluster that it replicates, and blocks or unblocks writes there
+// through a CORRUPT alarm (the "fence"). Each makes a few calls to etcd's API. They run on the reactor thread.
 #pragma once
 
 #include <vector>
@@ -9,11 +9,13 @@
 
 namespace whitewater::standby {
 
-// Returns the source's revision from a linearizable read, after judge_source() has accepted the response.
+// Returns the current revision of the cluster that the standby replicates, from a linearizable read. It fails if the
+// response comes from the wrong cluster, or from one that was restored from a backup (see judge_source()).
 net::Awaitable<Answer<kv::Revision>> ask_revision(Link* link);
 net::Awaitable<Answer<SourceView>> look_at_source(Link* link, action::Look look);
 net::Awaitable<Answer<FenceView>> look_at_fence(Link* link, action::LookAtFence look);
-// Returns the ids of the source's leases. This function and ask_lease_times() are linearizable.
+// Returns the ids of all leases in the cluster that the standby replicates. This function and ask_lease_times() are
+// linearizable.
 net::Awaitable<Answer<std::vector<kv::LeaseId>>> list_leases(Link* link);
 net::Awaitable<Answer<std::vector<LeaseTime>>> ask_lease_times(Link* link, std::vector<kv::LeaseId> ids);
 

@@ -66,7 +66,8 @@ void fill(const kv::TxnRequest& from, pb::TxnRequest& to) {
   for (const kv::RequestOp& operation : from.failure) fill(operation, *to.add_failure());
 }
 
-// The `physical` flag is not forwarded. The standby's member waits for the removal of its own records instead.
+// The `physical` flag is not forwarded to the source cluster. The client is connected to a member of the standby, so
+// that member honors the flag by waiting until the compacted revisions are removed from its own store.
 void fill(const kv::CompactionRequest& from, pb::CompactionRequest& to) { to.set_revision(from.revision); }
 
 void fill(const kv::GrantLease& from, pb::LeaseGrantRequest& to) {
@@ -130,7 +131,8 @@ net::Awaitable<Answer<kv::CommandResponse>> call_source(Link* link, std::string_
   co_return kv::CommandResponse(take(response));
 }
 
-// Forwards lease renewals to the source. Renewing twice does no harm, so every failure is reported as retryable.
+// Forwards lease renewals to the cluster that the standby replicates. Renewing twice does no harm, so every failure is
+// reported as retryable.
 net::Awaitable<Answer<kv::CommandResponse>> renew_at_source(const kv::RenewLeases* renew, base::Instant deadline,
                                                             Connection* connection) {
   std::vector<std::string> requests;

@@ -1,6 +1,6 @@
-// SourceWatch is the watch of all the source's keys. It does not request fragments, because etcd takes minutes to
-// fragment a large revision. Instead it splits each response itself as the bytes arrive, which also bounds its memory
-// and its work in each reactor iteration. It runs on the reactor thread.
+// SourceWatch is the watch of all keys through which a standby replicates its source cluster. It does not request
+// fragments, because etcd takes minutes to fragment a large revision. Instead it splits each response itself as the
+// bytes arrive, which also bounds its memory and its work in each reactor iteration. It runs on the reactor thread.
 #pragma once
 
 #include "standby/source/connection.hpp"
@@ -10,7 +10,7 @@ namespace whitewater::standby {
 struct WatchedChanges {
   std::vector<kv::Change> changes{};
   bool is_fragment = false;  // Whether more changes of the last revision may follow.
-  // If not zero, the source has cancelled the watch because it has compacted up to this revision.
+  // If not zero, the watched cluster has cancelled the watch because it has compacted up to this revision.
   kv::Revision compacted = 0;
 };
 
@@ -25,7 +25,7 @@ class SourceWatch {
   std::shared_ptr<Connection> connection_;
   std::unique_ptr<Connection::Call> call_;
   std::string unparsed_;       // The received bytes of a protobuf field that is still incomplete.
-  bool is_continued_ = false;  // Whether the source has marked the response that is being received as a fragment.
+  bool is_continued_ = false;  // Whether the WatchResponse that is partly received has its `fragment` flag set.
 };
 
 }  // namespace whitewater::standby
