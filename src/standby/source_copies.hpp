@@ -1,5 +1,5 @@
-// Checks whether all members of the source hold the same data. A standby copies from just one of them, and the source
-// itself may not notice that this member differs. The code does no I/O.
+// Checks whether all members of the source cluster that a standby replicates hold the same data. The standby copies
+// from just one of them, and the source cluster may not notice if that one differs from the rest. The code does no I/O.
 #pragma once
 
 #include <span>
@@ -9,7 +9,8 @@
 
 namespace whitewater::standby {
 
-// The state of one member of the source. It is collected after a first linearizable read at every member.
+// The revision and hash of one member of the source cluster that a standby replicates. To compare the members, the
+// standby does a linearizable read at each, and then hashes them all at the highest revision returned.
 struct SourceCopy {
   struct Hash {
     std::uint32_t value = 0;
@@ -17,12 +18,16 @@ struct SourceCopy {
   };
   std::string name;
   std::string version{};
-  kv::Revision revision = 0;   // The revision that a second linearizable read at this member returned.
-  std::optional<Hash> hash{};  // The member's HashKV result at the highest revision that the first reads returned.
+  // The revision of a linearizable read at this member, made after the common revision for hashing was chosen. If it is
+  // lower than that revision, the member has lost writes.
+  kv::Revision revision = 0;
+  // The member's HashKV result, at a revision that is the same for all compared members.
+  std::optional<Hash> hash{};
 };
 
-// Compares the source's members, and adds the differences to `audit`. `revision` is the revision at which they were
-// hashed. Returns false if the hashes cannot be compared, in which case a retry may succeed.
+// Compares the members of the source cluster that a standby replicates, and adds the differences to `audit`. `revision`
+// is the revision at which they were hashed. Returns false if the hashes cannot be compared, in which case a retry may
+// succeed.
 [[nodiscard]] bool compare_copies(kv::Revision revision, std::span<const SourceCopy> copies, Audit& audit);
 
 }  // namespace whitewater::standby

@@ -1,5 +1,6 @@
-// Plain values for what a standby learns from its source through etcd's API, and the check that the cluster which
-// answers is still that source. The code does no I/O.
+// A standby cluster replicates another cluster, its source, through etcd's API. This file defines the structs that hold
+// what the standby learns about the source. It also checks that a response still comes from that same cluster. The code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -20,21 +21,32 @@ namespace whitewater::standby {
 
 struct Failure {
   enum class Kind : std::uint8_t {
-    unreachable,  // The source has not acted on the request.
-    unknown,      // The source may or may not have acted on the request.
-    refused,      // The source has refused the request with `status`.
-    foreign,      // A cluster other than the source has answered.
-    restored,     // The source's history differs from the standby's.
-    local,        // The standby has a problem of its own, or the outcome of its proposal is unknown.
-    out_of_step,  // The standby's store has refused a command, because its state has changed meanwhile.
+    // The replicated cluster was unavailable, and has certainly not executed the request.
+    unreachable,
+    // The replicated cluster may or may not have executed the request.
+    unknown,
+    // The replicated cluster has rejected the request with the error in `Failure::status`.
+    refused,
+    // The response came from a different cluster than the one that this standby replicates.
+    foreign,
+    // The replicated cluster was restored from a backup or has lost writes, so its history differs from this standby's
+    // copy.
+    restored,
+    // The fault is in this standby and not in the cluster that it replicates. For example, an entry that it proposed to
+    // its own Raft log may not have committed.
+    local,
+    // A command was built for an earlier state of this standby cluster's store, and no longer applies to the current
+    // one.
+    out_of_step,
   };
   Kind kind = Kind::unreachable;
   std::string text;  // A message for the operator, with the cause and the next step. It never contains a key.
   api::Status status{};
-  // For `unreachable`: true if the source's name does not resolve or nothing listens at its address, as opposed to a
-  // timeout.
+  // For the kind `unreachable`: true if the replicated cluster's host name does not resolve or nothing listens at its
+  // address, as opposed to a timeout.
   bool is_absent = false;
-  bool wants_login = false;  // True if the source refused the request because the auth token is missing or has expired.
+  // True if the replicated cluster rejected the request because the auth token is missing or has expired.
+  bool wants_login = false;
 };
 // Returns whether `status` is the given etcd error. It compares the messages, because several of etcd's errors share a
 // gRPC code.
@@ -45,18 +57,21 @@ struct Failure {
 template <class T>
 using Answer = boost::system::result<T, Failure>;
 
-// What one linearizable read reveals about the source.
+// What one linearizable read reveals about the source cluster that this standby replicates.
 struct Sighting {
   std::uint64_t cluster = 0;
   kv::Revision revision = 0;
-  // The Raft commit index that the same member reported after the read, if it is known.
+  // The Raft commit index of the member that served the linearizable read, requested just after that read. It is
+  // nullopt if it is unknown.
   std::optional<std::uint64_t> index{};
 };
 
-// What the standby knew about its source before it sent a request. judge_source() checks the response against it.
+// What a standby knew about the cluster that it replicates before it sent a request there. judge_source() checks the
+// response against it.
 struct Expectation {
   base::ClusterId own_cluster;
-  // The source's cluster id, Raft index and revision at the last snapshot load. It is zero before the first load.
+  // The cluster id, Raft index and revision that the replicated cluster had when this standby last loaded a full
+  // snapshot of it. All are zero before the first load.
   kv::SourceMark mark;
   kv::Revision revision = 0;
   bool has_auth = false;
@@ -64,72 +79,88 @@ struct Expectation {
 [[nodiscard]] Expectation expectation_of(base::ClusterId own_cluster, const kv::Store& store);
 [[nodiscard]] std::optional<Failure> judge_source(const Sighting& seen, const Expectation& expected);
 [[nodiscard]] Failure own_cluster_as_source();
-// Returns the failure for a source that was restored or has lost writes. `evidence` is a clause that is inserted into
-// the message.
+// Returns the Failure to report when the cluster that this standby replicates was restored from a backup or has lost
+// writes. `evidence` says how that was detected, and is inserted into the message.
 [[nodiscard]] Failure restored_source(const std::string& evidence);
 
-// The source's users and roles as far as etcd's API shows them, that is, without passwords.
+// The users and roles of the source cluster that this standby replicates. Passwords are missing, because etcd's API
+// does not return them.
 struct SourceUsers {
   bool is_enabled = false;
-  // The source's auth revision. etcd 3.4 does not report it, so the two maps below are filled instead.
+  // The auth revision of the replicated cluster. etcd 3.4 does not report it, so changes are then detected from
+  // `roles_of_users` and `permissions_of_roles` instead.
   std::optional<std::uint64_t> revision{};
   std::map<std::string, std::set<std::string, std::less<>>> roles_of_users{};
   std::map<std::string, std::vector<kv::Permission>> permissions_of_roles{};
   bool operator==(const SourceUsers&) const = default;
 };
 
-// The results of one poll of the source. The fields are in the order in which they are requested.
+// The results of one periodic poll of the source cluster that this standby replicates. The fields are in the order in
+// which they are requested.
 struct SourceView {
   Sighting sighting;
   std::uint64_t term = 0;
   std::string version{};
-  std::vector<std::uint64_t> corrupt_alarms{};  // The member ids of the source's CORRUPT alarms.
-  // The source's compaction revision, or -1 if the source has not compacted further than the standby.
+  // The member ids for which the replicated cluster has a CORRUPT alarm.
+  std::vector<std::uint64_t> corrupt_alarms{};
+  // The compaction revision of the replicated cluster, or -1 if it has not compacted further than this standby copy.
   kv::Revision compacted = -1;
-  std::vector<kv::LeaseId> leases{};  // The ids of the source's leases, in ascending order.
-  kv::Revision revision = 0;          // The source's revision when the leases were listed.
+  // The ids of the replicated cluster's leases, in ascending order.
+  std::vector<kv::LeaseId> leases{};
+  // The replicated cluster's revision when its leases were listed.
+  kv::Revision revision = 0;
   std::optional<SourceUsers> users{};
 };
 
-// What a promoted standby sees when it checks the fence of its source.
+// The state of the cluster that a standby replicated before it took over. The former standby polls it to check that the
+// fence, a CORRUPT alarm that blocks writes there, is still raised.
 struct FenceView {
   kv::Revision revision = 0;
   std::uint64_t term = 0;
   bool is_fenced = false;
-  // The ids of the source's leases in ascending order, if they were listed.
+  // The ids of the leases in the formerly replicated cluster, in ascending order, or nullopt if they were not listed.
   std::optional<std::vector<kv::LeaseId>> leases{};
 };
 
 struct LeaseTime {
   kv::LeaseId id = 0;
-  std::int64_t ttl_seconds = 0;  // The granted TTL, or 0 if the source has no such lease.
-  // The remaining time, rounded towards zero. A fenced etcd reports a negative time for a lease that has expired.
+  // The granted TTL, or 0 if the replicated cluster has no such lease.
+  std::int64_t ttl_seconds = 0;
+  // The remaining time, rounded towards zero. It is negative if the lease has expired but etcd cannot revoke it,
+  // because a CORRUPT alarm blocks writes.
   std::int64_t remaining_seconds = 0;
   base::Instant at{};
   std::uint64_t term = 0;
 };
 
-// What one member of the standby finds when it tries to reach every address of the source.
+// What one member of a standby cluster finds when it tries to connect to every address of the source cluster that it
+// replicates.
 struct Reach {
   bool can_follow = false;
-  std::vector<std::string> answering{};  // The addresses at which the source answers, whether or not it has a leader.
-  // The addresses that neither answer nor refuse the connection. The source may be running there.
+  // The addresses at which the replicated cluster responds, whether or not it has a leader.
+  std::vector<std::string> answering{};
+  // The addresses that neither respond nor refuse the connection. A member of the replicated cluster may still be
+  // running there.
   std::vector<std::string> silent{};
-  // Whether this member knows the source's member list, and so has also tried the members that source_endpoints omits.
+  // Whether this member knows the member list of the replicated cluster. If so, it has also tried to connect to the
+  // members that the option source_endpoints omits.
   bool knows_members = false;
-  // False if this member has no source_endpoints. Such a member sends no Reach to the others, so this field is not
-  // encoded.
+  // False if this member has no address of the replicated cluster, because the option source_endpoints is empty. The
+  // field is not serialized, because a member sends this struct to its peers only if the option is set.
   bool can_ask = true;
 };
 struct MemberReach {
   base::NodeId id;
   std::string name;
-  std::optional<Reach> reach;  // What the member found, or nullopt if it did not respond.
+  // The result of the member's attempt to connect to the replicated cluster, or nullopt if the member has not reported
+  // one.
+  std::optional<Reach> reach;
 };
-// What every member of the standby found when it tried to reach the source. The leader's own result comes first.
+// For each member of a standby cluster, whether it can reach the source cluster that it replicates. The leader comes
+// first.
 using Survey = std::vector<MemberReach>;
 
-// The counters from the /metrics page of one member of the source.
+// The counters from the /metrics page of one member of the source cluster that this standby replicates.
 struct SourceMetrics {
   std::uint64_t member = 0;
   std::uint64_t ranges = 0;
@@ -138,26 +169,30 @@ struct SourceMetrics {
 };
 struct Scrape {
   std::vector<SourceMetrics> members{};
-  std::vector<std::string> missing{};  // The names of the source's members whose metrics could not be read.
-  // Whether the standby reaches the source through grpc-proxy, which makes reads and watches of its own.
+  // The names of the replicated cluster's members whose metrics could not be read.
+  std::vector<std::string> missing{};
+  // Whether this cluster reaches the cluster that it replicates through grpc-proxy. The proxy makes reads and watches
+  // of its own, which look like those of clients in the metrics.
   bool is_behind_proxy = false;
-  // Whether the Range counters include the standby's own reads. See Connection::range().
+  // Whether the Range requests counted in the replicated cluster's metrics include those that this standby sent to
+  // replicate it. Normally they do not (see Connection::range()).
   bool counts_own_reads = false;
 };
 
-// The result of comparing the source's members with each other, and the source's limits with the standby's. Every
-// string is a sentence for the operator.
+// The result of two checks of the source cluster that this standby replicates: whether its members hold the same data,
+// and whether any of its limits is higher than the standby's. Every string is a sentence for the operator.
 struct Audit {
   std::vector<std::string> differences{};
   std::vector<std::string> lower_limits{};
   std::vector<std::string> caveats{};
 };
 
-// Returns the member id under which the given promotion attempt raises its CORRUPT alarm (the fence). Each attempt has
-// its own id, so lifting the fence of one attempt leaves that of the next in place.
+// Returns the member id for the fence: the CORRUPT alarm with which a standby blocks writes at the cluster that it
+// replicates, before it takes over. Each attempt to take over has its own id, so disarming the alarm of one attempt
+// leaves that of the next in place.
 [[nodiscard]] std::uint64_t fence_id(base::ClusterId own_cluster, std::uint32_t attempt);
-// Returns the promotion attempt whose fence has the member id `alarm`, or nullopt if this standby did not raise the
-// alarm.
+// The inverse of fence_id(). `alarm` is the member id in a CORRUPT alarm of the replicated cluster. Returns the number
+// of the takeover attempt in which this standby raised that alarm, or nullopt if it did not raise it.
 [[nodiscard]] std::optional<std::uint32_t> attempt_of(base::ClusterId own_cluster, std::uint64_t alarm);
 inline constexpr std::uint32_t attempts_max = kv::fence_attempt_mask;
 // Returns a message that describes a CORRUPT alarm which this standby did not raise, and tells the operator what to do.

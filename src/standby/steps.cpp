@@ -12,7 +12,8 @@ namespace {
 // The maximum number of lease, user and role records in one command. The store applies them all without yielding.
 constexpr std::size_t table_records_max = 2048;
 
-// Encodes a user for comparison. The password revision is left out, because the standby assigns its own.
+// Encodes a user for comparison with its copy in another cluster. `password_revision` is left out, because a standby
+// cluster sets that field itself when it copies a user.
 std::string comparable(kv::User user) {
   user.password_revision = 0;
   return kv::encode_auth_record(user);
@@ -80,7 +81,8 @@ bool shows_same_users(const SourceUsers& source, const kv::AuthTable& own) {
          std::ranges::equal(source.permissions_of_roles, own.roles(), is_same_role);
 }
 
-// The auth settings go first, so that auth is not left disabled while the later entries are applied.
+// The auth settings are added to `changes` before the roles and users. The changes may be split over several log
+// entries, and auth must not stay disabled until the last of them is applied.
 Answer<void> add_user_changes(const backup::Tables& own, const backup::Tables& source, const std::string& token_key,
                               kv::MirrorTables& changes) {
   if (own.auth.is_enabled != source.auth.is_enabled || own.auth.revision != source.auth.revision) {

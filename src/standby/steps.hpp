@@ -25,11 +25,11 @@ class RecordSteps {
   RecordSteps(kv::RecordId position, TakeCommand take) : step_{position}, take_(std::move(take)) {}
 
   void add(kv::LoadedRecord record);
-  // Emits the pending records as a command. Returns the position that the store has after applying all records added so
-  // far.
+  // Emits the records added since the last flush as one log command. Returns the id of the last record that the store
+  // will hold after applying all commands emitted so far (kv::Store::position()).
   kv::RecordId flush();
-  // Moves the position to the end of the current revision. Call it after a command that has written a lease, user or
-  // role record.
+  // Call this after emitting a command that writes a lease, user or role record. Such records sort after all key
+  // records of their revision, so the next command must continue from the end of that revision.
   void end_revision() { step_.after = {flush().main, kv::record_sub_lease}; }
 
  private:
