@@ -14,7 +14,7 @@ namespace whitewater::status {
 // address for some seconds, or longer on a slow volume, and DNS caches that answer for up to 30 s.
 inline constexpr std::int64_t absent_ms_min = 60'000;
 
-// The advice that is appended to the next step of every finding about a lost majority.
+// The last-resort advice that `whitewater doctor` appends whenever it reports that the cluster has lost its majority.
 inline constexpr const char* lost_volumes_step =
     "Only if the volumes of a majority are gone for good: run `whitewater force-new-cluster` beside the member with "
     "the highest commit index (`whitewater members`), or start its `etcd` with --force-new-cluster. That member goes "
@@ -24,7 +24,7 @@ inline constexpr const char* lost_volumes_step =
 struct AbsentMembers {
   std::optional<Finding> finding;
   std::vector<const DoctorInput::Peer*> members;  // The absent members that `finding` is about.
-  // True if the cluster has no majority, and so no leader, because these members are absent.
+  // True if the absence of the members in `members` has cost the cluster its majority, and so its leader.
   bool explains_no_leader = false;
 };
 [[nodiscard]] AbsentMembers judge_absent_members(const DoctorInput& input);

@@ -29,8 +29,8 @@ enum class Obstacle : std::uint32_t {
   standby_loading = 1U << 8U,
   standby = 1U << 9U,
   fenced = 1U << 10U,
-  // The obstacles from here on never cause a request to be refused, so ServingState does not track them. The health
-  // checks derive them from HealthInput.
+  // `stale_standby` and all later values only make the member unready, and never make it refuse a request. So
+  // ServingState does not track them, and the health checks derive them from HealthInput.
   stale_standby = 1U << 11U,
   damage_reported = 1U << 12U,
   store_failed = 1U << 13U,
@@ -45,7 +45,8 @@ enum class Obstacle : std::uint32_t {
 };
 inline constexpr unsigned obstacle_count = 22;
 
-// A class of requests, defined by the set of obstacles that make a member refuse them.
+// A class of requests, such as writes. It is defined by the set of member states (Obstacle flags) in which a member
+// refuses those requests.
 struct CallClass {
   std::uint32_t obstacles = 0;
   constexpr CallClass operator|(Obstacle more) const { return {obstacles | static_cast<std::uint32_t>(more)}; }
@@ -55,49 +56,49 @@ struct CallClass {
 
 namespace calls {
 
-// The obstacles that block every API method, except the methods that an operator needs to examine a member and save its
-// data (service::Dispatcher). With these obstacles, the member's data does not belong to the cluster that the client
-// wants to reach.
+// The states in which a member's data does not belong to the cluster that clients want to reach. The member then
+// refuses every API method, except those that an operator needs to examine it and save its data (service::Dispatcher).
 inline constexpr CallClass any = CallClass() | Obstacle::outranked | Obstacle::diverged;
-// The obstacles that block any use of the store. A read barrier, which makes a member catch up, is blocked only by
-// these.
+// The states in which a member cannot use its store at all. Waiting for a read index needs nothing more, so a member
+// that is still catching up may do that.
 inline constexpr CallClass store = CallClass() | Obstacle::no_replica | Obstacle::store_damaged;
 inline constexpr CallClass login = store | Obstacle::enabling_auth;
-// The obstacles that block ordinary client requests. A member must catch up first, because a stale store could wrongly
-// report that auth is off or that a key does not exist.
+// The states in which a member refuses ordinary client requests. It must catch up first, because a stale store could
+// wrongly report that auth is off or that a key does not exist.
 inline constexpr CallClass client = store | Obstacle::catching_up;
 inline constexpr CallClass keys = client | Obstacle::standby_loading;
-// The obstacles that block saving a snapshot. `outranked` and `diverged` are not among them, because an operator saves
-// a snapshot of such a member before its data is discarded.
+// The states in which a member refuses to save a snapshot. A member whose log has forked, or whose cluster must yield
+// to a second one, still saves snapshots, so that an operator can keep its data before discarding it.
 inline constexpr CallClass snapshot = client | Obstacle::disputed | Obstacle::read_only;
-// The obstacles that block writes. Being a standby is not among them, because a standby forwards writes to its source
-// cluster.
+// The states in which a member refuses writes. A standby cluster does not refuse them, because it forwards them to the
+// cluster that it replicates.
 inline constexpr CallClass write = snapshot | any;
 inline constexpr CallClass backup = write | Obstacle::standby_loading;
-// The obstacles that block changes to users and fences. A standby refuses these requests instead of forwarding them to
-// its source cluster.
+// The states in which a member refuses to change users, or to raise or clear the CORRUPT alarm that blocks writes. A
+// standby cluster forwards ordinary writes to the cluster that it replicates, but refuses these requests.
 inline constexpr CallClass never_forwarded = client | any | Obstacle::standby;
 
 }  // namespace calls
 
-// The obstacles that make a member unready but do not make it refuse the requests that still reach it. None of them can
+// The states in which a member fails its readiness probe but still accepts the requests that reach it. None of them can
 // cause a wrong response.
 inline constexpr CallClass served_anyway =
     CallClass() |
-    // If a standby has fenced this cluster, a write is rejected when it is applied and not when it arrives, because
-    // this member may not know yet that the fence was lifted.
+    // `fenced` means that a standby cluster has blocked writes here in order to take over. This member may not know yet
+    // that the block was lifted, so it accepts a write, and the check happens when the write is applied.
     Obstacle::fenced |
-    // The following obstacles cannot cause a wrong result, because writes and linearizable reads go through the leader
-    // (or through a standby's source cluster), and fail if it is unreachable.
+    // A member that lags or is cut off cannot return a wrong result. Writes and linearizable reads go through the
+    // leader, or through the cluster that a standby replicates, and fail if that is unreachable.
     Obstacle::stale_standby | Obstacle::not_member | Obstacle::learner | Obstacle::no_leader | Obstacle::behind |
     Obstacle::disk_stalled |
-    // After damage or a store failure, only the requests that touch the faulty record fail.
+    // A member with a damaged record or a failed store read keeps serving, because only the requests that touch the
+    // faulty record fail.
     Obstacle::damage_reported | Obstacle::store_failed |
-    // `unchecked` does not have to refuse requests, because the member also counts as catching up until the initial
-    // check of its store has ended.
+    // `unchecked` means that the member's store has not been compared with its peers' since startup. Requests are
+    // already refused during that time, because the member also has the state `catching_up`.
     Obstacle::unchecked |
-    // An overloaded or draining member responds as long as it can, while its failing readiness probe directs new
-    // clients to other members.
+    // `overloaded` and `draining` refuse nothing, because the member should serve its existing clients as long as it
+    // can. Its failing readiness probe directs new clients to other members.
     Obstacle::overloaded | Obstacle::draining;
 
 inline constexpr CallClass refusing_obstacles = calls::backup | calls::login | calls::never_forwarded;
@@ -124,7 +125,8 @@ struct ServingState {
   bool is_standby = false;
   // True while a standby is loading data from its source cluster. Its keys then form a state that the source never had.
   bool is_loading = false;
-  // True if this is a standby that cannot serve current data. It is treated like a member without a leader.
+  // True if this member belongs to a standby cluster and cannot get current data from the cluster that it replicates.
+  // It is then treated like a member without a leader.
   bool is_stale = false;
   bool is_fenced = false;  // True if a standby has fenced this cluster by raising the CORRUPT alarm.
 

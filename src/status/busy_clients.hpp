@@ -34,7 +34,7 @@ struct ClientCounts {
   std::uint64_t refusals = 0;  // The number of requests that were refused for lack of memory or space, or by a quota.
   std::uint64_t received_bytes = 0;
   std::uint64_t sent_bytes = 0;
-  // The numbers of connections and watches that are open at the end of a sample.
+  // The numbers of the client's connections and watches that are open at the end of the measurement interval.
   std::uint64_t connections = 0;
   std::uint64_t watches = 0;
 
@@ -54,8 +54,8 @@ struct ClientLoad {
 
 class BusyClients {
  public:
-  // When a sample reaches `counted_max` clients, it is trimmed to the top `kept_max` clients by requests, by bytes and
-  // by watches.
+  // Once `counted_max` clients have been counted in one measurement interval, only the top `kept_max` by requests, by
+  // bytes and by watches are kept.
   static constexpr std::size_t counted_max = 4096;
   static constexpr std::size_t kept_max = 128;
 

@@ -41,7 +41,9 @@ class CallSamples {
   };
   struct Sample {
     std::vector<Call> calls;  // The sampled requests, as a min-heap ordered by priority.
-    double threshold = 0;     // The highest priority among the requests that were dropped from the sample.
+    // The highest Call::priority (a request's cost divided by a random number) among the requests dropped from `calls`.
+    // A new request is kept only if its priority is higher.
+    double threshold = 0;
     base::Duration length{0};
   };
 

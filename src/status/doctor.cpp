@@ -47,8 +47,8 @@ std::size_t wanted_peers(const DoctorInput& in) {
   return in.bootstrap.members != 0 ? lasting_members(in) : static_cast<std::size_t>(in.bootstrap.expect);
 }
 
-// Returns true if damage or the bootstrap's own status explains why this member is still waiting for a cluster.
-// Otherwise the cause may be that discovery finds no peers.
+// Returns true if this member already knows why it has not joined a cluster: for example, its data is damaged, it was
+// removed, or its bootstrap was refused. Otherwise the cause may be that discovery finds no peers.
 bool has_cause_of_its_own(const DoctorInput& in) {
   const auto& bootstrap = in.bootstrap;
   if (!in.health.damage.empty()) return true;
@@ -108,8 +108,8 @@ constexpr CheckRow check_rows[] = {
     {"not_draining", "process", "it was asked to stop or to drain; a restart makes it ready again"},
 };
 
-// If no majority of the voters responds, adds that fact to `finding` and replaces its next step. Without a majority, no
-// leader can be elected and no member can be added or removed. Does nothing while a majority responds.
+// If fewer than a majority of the voters respond, adds that fact to `finding`, and replaces `finding.next_step` with
+// advice on how to regain a majority. Without one, no leader can be elected and no member can be added or removed.
 void explain_lost_majority(const DoctorInput& in, Finding& finding) {
   const auto votes = [](const DoctorInput::Peer& peer) {
     return peer.is_reachable && peer.role != MemberRole::learner && peer.role != MemberRole::damaged;
@@ -145,8 +145,8 @@ const CheckRow* row_of(std::string_view check) {
 // checks.
 bool is_consequence(std::string_view check, const DoctorInput& in, const AbsentMembers& absent) {
   if (check == "leader" && absent.explains_no_leader) return true;
-  // If another cluster takes precedence over this one, this cluster's members are to be given up. The usual advice for
-  // a missing leader, to force a new cluster from one of them, would then be wrong.
+  // `is_outranked` means that two clusters have formed where there should be one, and that this member's cluster must
+  // be discarded. The usual advice for a missing leader, to force a new cluster from this member, would then be wrong.
   if (check == "leader" && in.health.serving.is_outranked) return true;
   // If the members' logs have forked, judge_histories() reports that as the cause. The usual advice for these checks
   // could destroy one of the two histories.
@@ -170,7 +170,8 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     if (std::find(told.begin(), told.end(), result.error) != told.end()) continue;
     told.push_back(result.error);
     Finding finding{Severity::problem, "process", result.error, {}};
-    // Skip a loading or stale standby, because add_standby() reports both.
+    // add_standby() already reports a standby cluster whose copy of the data is incomplete or out of date, so do not
+    // report it twice.
     if (result.obstacle == Obstacle::standby_loading || result.obstacle == Obstacle::stale_standby) continue;
     if (result.name == "data_corruption" && in.health.damage.empty() && in.health.serving.is_fenced) {
       finding.about = standby_subject;
@@ -301,8 +302,8 @@ void add_discovery(const DoctorInput& in, Findings& findings) {
   const std::size_t wanted = wanted_peers(in);
   const std::string since = std::to_string(discovery.stale_ms / 1000) + " s";
   const std::string error = discovery.last_error.empty() ? "" : ": " + discovery.last_error;
-  // An empty peers file is harmless if all members are reachable. The file is written only once, and the first pod's
-  // file is written before any peer exists.
+  // An empty peers file is harmless if all members are reachable. An init container writes the file once, with the pods
+  // that exist at that time, so the first pod's file stays empty.
   const bool is_needless = !discovery.names_everybody && !is_waiting_for_cluster(in) && !in.peers.empty() &&
                            std::ranges::all_of(in.peers, &DoctorInput::Peer::is_reachable);
   if (!discovery.is_known && is_needless) {
@@ -426,7 +427,7 @@ void add_config(const DoctorInput& in, Findings& findings) {
          "correct " + config.path +
              " before anything restarts this member; until then it goes on with the options that it has. Members that "
              "share the file are in the same danger"});
-    // Do not go on to advise a restart, because it would fail with this file.
+    // Return before the advice to restart, because the member would not start with the invalid options file.
     return;
   }
   if (config.waiting_for_restart.empty()) return;
@@ -461,8 +462,8 @@ void add_doubles(const DoctorInput& in, Findings& findings) {
   }
 }
 
-// Warns about peers that are reachable but not ready. It skips the causes that have their own findings: damage,
-// sickness, a forked log and a missing leader.
+// Warns about peers that are reachable but not ready. It skips the causes that `doctor` reports separately: damaged
+// data, a symptom such as a slow disk or link, a forked log and a missing leader.
 void add_unready_peers(const DoctorInput& in, Findings& findings) {
   if (!in.health.is_leader_known) return;
   for (const auto& peer : in.peers) {

@@ -51,7 +51,8 @@ struct DoctorInput {
     bool is_inferred = false;
     // True if this member waits because its data belongs to another namespace. `health.phase_text` has the details.
     bool is_foreign = false;
-    // The id of a second cluster that responds under the same service, or empty if there is none.
+    // The id of a second cluster that discovery has found among this member's peer addresses, such as in the same
+    // Kubernetes Service. It is empty if there is none.
     std::string other_cluster;
     // A message that explains which of two clusters under the same service has to be given up, why, and how.
     std::string rivalry;
@@ -65,7 +66,8 @@ struct DoctorInput {
     // True if this member has just started or the discovery results have just changed, so that more peers may still
     // appear.
     bool is_settling = false;
-    // False if the discovery source may leave out members by design, as a peers file does.
+    // True if discovery is expected to list every member. It is false for a peers file, which may list only the pods
+    // that started earlier, and if the operator adds members by hand.
     bool names_everybody = true;
     bool is_known = false;  // True once a discovery lookup has succeeded.
     // The time since the last successful lookup, or since the member's start if none has succeeded.
@@ -83,8 +85,8 @@ struct DoctorInput {
     // A warning that synced data may be lost because another program or a server holds the file system's data. It is
     // empty if there is no such risk.
     std::string sync_risk;
-    // A message that is set if the member has found, since its start, that its disk is an older copy and lacks entries.
-    // Otherwise it is empty.
+    // A warning that this member's disk has gone back to an older state and lacks log entries that it once had. It is
+    // empty unless the member has detected that since its start.
     std::string returned;
     // A warning about running out of space on a copy-on-write file system, or empty if there is no such risk.
     std::string space_risk;
@@ -146,8 +148,8 @@ struct DoctorInput {
     std::string without_tls;  // The members that have not yet presented their TLS credentials to this member.
     // The address of a peer with which authentication has recently failed, followed by the cause.
     std::string distrust;
-    // The number of seconds for which the cluster stays open to plain-text peers before it may close to them
-    // automatically.
+    // After an operator has re-enabled plain text between members, the seconds left until the cluster may automatically
+    // require TLS again.
     std::int64_t held_open_s = 0;
     bool has_auth = false;
     // True if the certificates of clients and members come from the same authority, and no option restricts which
@@ -167,8 +169,8 @@ struct DoctorInput {
     // The last client that was cut off to free memory, usually because it had stopped reading. It is empty if none was
     // cut off recently.
     std::string evicted;
-    // True if the client in `evicted` was cut off because the key index needed its memory, and not because it had
-    // stopped reading.
+    // True if the client in `evicted` was disconnected to free memory for the store's growing key index. False if it
+    // was cut off because it had stopped reading its responses.
     bool was_dismissed = false;
   };
   struct Quotas {

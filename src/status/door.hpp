@@ -1,7 +1,7 @@
-// The information that a member gives to command-line clients about its local Unix socket, which the code calls the
-// door (net/http/local_door.hpp). Both the member and the client use this file. The request needs no authentication,
-// because the metrics already expose the member's id, and the probes already show whether there is a leader. The
-// functions do no I/O.
+// The response to GET /whitewater/door, which tells a command-line client how to use the member's local Unix socket.
+// The code calls that socket the door (net/http/local_door.hpp). The path needs no authentication, because it reveals
+// nothing new over the network: the metrics already show the member's id, and the probes show whether there is a
+// leader. Both the member and the client use these functions, which do no I/O.
 #pragma once
 
 #include <optional>

@@ -52,8 +52,8 @@ class Fields {
   bool id(std::string_view name, std::uint64_t& value);
   // Writes or reads binary data as base64. An empty value is omitted from the output.
   void bytes(std::string_view name, std::string& value);
-  // Writes `json`, which is already encoded, as the value of `name`, or omits the field if `json` is empty. The reader
-  // fills `json` only if the value is an object.
+  // Writes or reads the field `name` as JSON text that is already encoded. When writing, it omits the field if `json`
+  // is empty. When reading, it sets `json` only if the field's value is an object.
   void raw(std::string_view name, std::string& json);
   void raw(std::string_view name, std::string&& json) { raw(name, json); }
   // Makes the reader reject the whole object if `holds` is false.

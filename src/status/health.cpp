@@ -87,7 +87,7 @@ Text check_proof(const HealthInput& in) { return in.proof_error ? *in.proof_erro
 constexpr std::array livez_checks{Check{"serializable_read", check_store_error}, Check{"event_loop", check_event_loop},
                                   Check{"disk_watchdog", check_disk_watchdog}, Check{"fatal", check_fatal}};
 constexpr std::array startupz_checks{Check{"started", check_started}, Check{"fatal", check_fatal}};
-// The checks that etcd also has use etcd's names.
+// Where etcd has an equivalent check, the name is the same as in etcd.
 constexpr Check data_corruption_check{
     "data_corruption", nullptr, {Obstacle::damage_reported, Obstacle::disputed, Obstacle::read_only, Obstacle::fenced}};
 constexpr Check serializable_read_check{
@@ -264,8 +264,8 @@ Text refusal_of_clients(const HealthInput& input) {
   for (const Check* check : {&serializable_read_check, &serving_check, &not_draining_check}) {
     if (Text error = check->run(input); !error.empty()) return error;
   }
-  // The checks above report nothing about auth or a loading standby until the member has caught up. Ask ServingState
-  // directly to cover that time.
+  // Until this member has caught up, `serving_check` does not report that auth is still being enabled or that a standby
+  // cluster is still loading its data. Clients may be refused for those reasons anyway, so ask ServingState directly.
   switch (input.serving.obstacle_to(calls::keys | Obstacle::enabling_auth)) {
     case Obstacle::none:
       return {};
@@ -303,8 +303,8 @@ api::HttpAnswer health_answer(const Probe& probe, const HealthInput& input) {
 
 }  // namespace
 
-// Obstacles that concern auth or a standby are reported only after the member has caught up. Until then, its store
-// cannot tell whether auth is on or whether the cluster is a standby.
+// States that depend on whether auth is on, or on whether this cluster is a standby copy of another, are reported only
+// after the member has caught up. Until then, its store may be out of date on both points.
 std::string report_of(Obstacle obstacle, const HealthInput& in) {
   const ServingState& state = in.serving;
   const auto when = [](bool applies, std::string_view text) { return applies ? Text(text) : Text(); };

@@ -137,8 +137,8 @@ struct CheckResult {
 // Returns true if the member turns down clients for a reason that etcd has no alarm for: it is draining or overloaded,
 // another cluster takes precedence, or its log has forked.
 [[nodiscard]] bool sends_clients_away(const HealthInput& input);
-// Returns true if this member is known to be a standby that is still loading data from its source cluster. A member
-// cannot know whether its cluster is a standby until it has caught up.
+// Returns true if this member knows that its cluster is a standby which is still loading its copy of the cluster that
+// it replicates. The member can know that only after it has caught up with its own leader.
 [[nodiscard]] inline bool is_known_to_load(const HealthInput& in) {
   return in.serving.is_loading && in.serving.has_caught_up;
 }

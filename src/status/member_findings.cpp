@@ -47,8 +47,8 @@ std::vector<std::string> lasting_peer_names(const DoctorInput& input) {
     // With discovery by one DNS name, a member whose container was removed by a scale-in remains in the Raft
     // configuration as a learner for a while. So an unreachable learner is not counted there.
     const bool is_scaled_in = input.discovery.method == "dns-name" && !peer.votes;
-    // An old member and its replacement can both be unreachable, for example while the replacement restarts. The
-    // cluster will keep only one of them, so the second one in the list is not counted.
+    // An old member and the new one that replaces it can both be unreachable, for example while the new one restarts.
+    // The cluster will keep only one of them, so the pair counts as one member in the cluster's size.
     const bool is_counted = std::ranges::any_of(counted, [&](const DoctorInput::Peer* other) {
       return takes_same_place(input, peer, other->name, other->address);
     });

@@ -25,9 +25,10 @@ inline constexpr std::array<std::string_view, 10> member_role_names{
 
 enum class PeerTls : std::uint8_t {
   unreported,
-  off,      // The member has neither a secret nor a certificate for its peers.
-  open,     // The member accepts TLS and plain text from its peers.
-  opening,  // The cluster was opened to plain text, but the member has not yet stored that change durably.
+  off,   // The member has neither a secret nor a certificate for its peers.
+  open,  // The member accepts TLS and plain text from its peers.
+  // An operator has re-enabled plain text between members, but this member has not yet stored that change durably.
+  opening,
   closed,   // The member accepts only TLS from its peers.
   unknown,  // A later version has reported a state that this version does not know.
 };

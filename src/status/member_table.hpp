@@ -49,16 +49,19 @@ struct MemberRow {
   bool healthy = false;
   std::string reason;        // Why the member is not healthy, or empty if it is healthy.
   std::int64_t unix_ms = 0;  // The member's wall clock when it built this row, or 0 if the member was unreachable.
-  bool votes = false;  // True if the member is a voter in the Raft configuration of the member that built the table.
+  // True if the member is a voter, according to the Raft configuration of the member that serves GET
+  // /whitewater/members.
+  bool votes = false;
   // The Unix time in seconds since which the member has had no vote. It is 0 if the member votes or the time is
   // unknown.
   std::int64_t without_vote_since = 0;
   // The Unix time in seconds at which the member will be removed if it stays unresponsive, or 0 if no removal is
   // planned.
   std::int64_t removed_at = 0;
-  // The first pod ordinal of the StatefulSet, if the member that built the table is allowed to read it.
+  // The first pod ordinal of the StatefulSet, if the member that serves GET /whitewater/members may read it from
+  // Kubernetes.
   std::optional<std::uint32_t> first_ordinal;
-  // The removals of unresponsive members that the leader plans. Only the leader's own row lists them.
+  // The removals of unresponsive members that the leader plans. It is empty unless this MemberRow describes the leader.
   std::vector<FutureRemoval> removals;
   PeerTls peer_tls = PeerTls::unreported;
   // The version of the member's executable. It is empty for earlier versions, which do not report it.
@@ -76,7 +79,8 @@ struct MemberRow {
   // True if the member's ordinal is outside the StatefulSet's current range of replicas. This field is not encoded in
   // JSON.
   bool is_scaled_in = false;
-  // The member's clock minus the clock of the member that built the table. This field is not encoded in JSON.
+  // The member's clock minus the clock of the member that serves GET /whitewater/members. This field is not encoded in
+  // JSON.
   std::optional<std::int64_t> clock_offset_ms;
 };
 // Encodes the rows as a JSON array, followed by a newline. Every key up to "version" is always present. An unknown

@@ -77,7 +77,8 @@ class Histogram {
   static constexpr std::uint64_t slot_shift = 51;
   // The lowest slot in the lookup table stands for 2^-40, which as seconds is less than a nanosecond.
   static constexpr std::uint64_t slot_lowest = std::uint64_t{1023 - 40} << 1;
-  // The lookup table has two slots for each power of two, and covers values up to 2^48.
+  // The size of `first_`, the table that maps a value's magnitude to a bucket. It has two slots for each of the 88
+  // powers of two from 2^-40 to 2^48.
   static constexpr std::size_t slot_count = 2 * 88;
   static std::size_t slot_of(double value) {
     // For a negative value or NaN, `slot` is past the end of the table. The next line maps such values to slot 0.

@@ -22,27 +22,35 @@ struct StandbyOrder {
     forward,
     stop_forwarding,
     verify,  // Compares one page of keys with the source cluster.
-    check,   // Starts the check that precedes a promotion, or returns the progress of that check.
+    // Starts checking whether this standby cluster can safely take over from the cluster that it replicates, or returns
+    // the progress of that check.
+    check,
     promote,
     check_force,
     force,
   };
   Action action = Action::status;
-  // An id that links a promotion to the check that preceded it. Both requests must carry the same non-zero value.
+  // An id that links a `promote` request, which makes a standby cluster take over, to the `check` request that found
+  // the takeover safe. Both must carry the same non-zero value.
   std::uint64_t ticket = 0;
-  // True if the promotion may proceed although the check has found clients that still use the source cluster.
+  // True if this standby cluster may take over even though some clients still use the replicated cluster directly.
   bool accepts_clients = false;
   // The revision at which `verify` compares the keys. It is 0 in the request for the first page.
   std::uint64_t revision = 0;
-  std::string key{};  // The key at which the page that `verify` compares begins.
-  // True if the check should pass even if the standby's limits are lower than those of the source cluster.
+  // For the action `verify`, which compares the keys with the replicated cluster page by page: the first key of the
+  // requested page.
+  std::string key{};
+  // True if this standby cluster may take over even though its configured limits are lower than those of the cluster
+  // that it replicates.
   bool accepts_limits = false;
-  // True if the check only compares members and limits with the source cluster, and does not look for the source's
-  // clients.
+  // True if the action `check` should not look for clients that still use the replicated cluster. It then only checks
+  // that this cluster's limits are high enough, and that the replicated cluster's members hold the same data.
   bool only_compares = false;
-  bool names_keys = false;  // True if the response to `status` should include example keys in its findings.
-  // True if another member sends this `status` request. The response then includes StandbyLeader::writers and
-  // source_urls, which that member keeps for a future leader.
+  // For the action `status`: true if the descriptions of clients that still use the replicated cluster should include
+  // examples of their keys.
+  bool names_keys = false;
+  // True if a follower sends this `status` request to its leader. The response then includes StandbyLeader::writers and
+  // StandbyLeader::source_urls. The follower keeps them, so that they are not lost if it becomes the leader.
   bool recalls = false;
   // True if the operator asserts that the source cluster is stopped. A forced promotion needs this if no member can
   // query the source.
@@ -72,20 +80,27 @@ struct StandbyLeader {
   std::uint64_t done_bytes = 0;
   // The total number of bytes that the current step has to process, or 0 if it is unknown.
   std::uint64_t total_bytes = 0;
-  // True if the source cluster has a CORRUPT alarm other than the one that this standby raises to fence it.
+  // True if the replicated cluster has a CORRUPT alarm, not counting the one that this standby raises there to block
+  // writes when it takes over.
   bool has_source_alarm = false;
-  std::string guard{};          // After a promotion, a description of what is known about the former source cluster.
-  bool is_source_gone = false;  // After a promotion, true if the former source cluster is considered to be shut down.
-  // Descriptions of the clients that still use the source cluster directly. This list and `caveats` contain key names
-  // only in the response to an operator's command (StandbyOrder).
+  // After this standby cluster has taken over, a message for the operator on whether the cluster that it replicated
+  // still runs, and whether writes there are blocked.
+  std::string guard{};
+  // After this standby cluster has taken over, true if the cluster that it replicated is considered to be shut down.
+  bool is_source_gone = false;
+  // Descriptions of the clients that still use the replicated cluster directly. Key names appear here and in `caveats`
+  // only when this struct is the response to an operator's command (StandbyOrder).
   std::vector<std::string> other_clients{};
-  std::vector<std::string> caveats{};  // Notes for the operator on what cannot be known yet or should be looked at.
+  // Warnings that the list `other_clients` may be incomplete, for example because the replicated cluster's metrics
+  // cannot be read.
+  std::vector<std::string> caveats{};
   // The fields from here on are set only in the response to a command (StandbyOrder). `refusal` says why the command
   // was refused, and is empty if it was accepted.
   std::string refusal{};
   bool is_pending = false;  // True if `refusal` is temporary, so that the command can be retried.
   bool has_checked = false;
-  // The remaining time for which the check must see no clients at the source cluster before it can finish.
+  // Before a standby cluster takes over, it checks that no client has used the replicated cluster directly for a while.
+  // This is the remaining time of that wait.
   std::uint64_t wait_ms = 0;
   std::vector<std::string> obstacles{};
   std::string may_be_missing{};
@@ -105,7 +120,9 @@ enum class StandbyPhase : std::uint8_t {
   promoted,
   starting,  // The standby has not begun its first load from the source cluster.
   loading,
-  refused,  // The cluster's options name a source, but the cluster does not follow it because it has data of its own.
+  // The option source_endpoints names a cluster to replicate, but this cluster refuses to copy it because it already
+  // has data of its own.
+  refused,
   unknown,  // A later version has reported a phase that this version does not know.
 };
 
@@ -123,19 +140,24 @@ struct StandbyReport {
   std::string restart_reason{};
   std::uint64_t attempts = 0;
   std::uint64_t promoted_revision = 0;
-  // Why the last promotion was undone, why the histories diverged, or which writes a forced promotion may have lost
-  // (kv::StandbyState::reason).
+  // The explanation of the current phase (kv::StandbyState::reason), which is one of these:
+  // - why this standby's last attempt to take over from the replicated cluster was rolled back
+  // - why the histories of the two clusters have diverged
+  // - which writes a forced takeover may have lost
   std::string reason{};
   bool was_forced = false;
-  bool is_fenced = false;    // True if this cluster is itself a source, and its standby has fenced it.
-  bool lacks_users = false;  // True if the source cluster has auth enabled but this standby's store does not yet.
-  // In the phase `refused`, true if this cluster was restored from a backup. Its data may then be an old copy of the
-  // source's.
+  // True if a standby cluster that replicates this one has blocked writes here, with a CORRUPT alarm, in order to take
+  // over.
+  bool is_fenced = false;
+  // True if the replicated cluster has auth enabled but this standby's store does not yet.
+  bool lacks_users = false;
+  // True if this cluster refuses to become a standby because it already has data, and that data was restored from a
+  // backup. It may then be an old copy of the cluster that it was told to replicate.
   bool is_restored = false;
   // True if the source cluster requires client certificates but this member's listeners do not.
   bool lacks_certificates = false;
-  // True if `lacks_certificates` is set and the option allow_open_standby lets this member serve clients without a
-  // certificate anyway.
+  // True if this member serves clients that present no certificate, although the cluster that it replicates requires
+  // one. The option allow_open_standby permits that.
   bool is_open = false;
   std::optional<StandbyLeader> leader{};
 
@@ -151,14 +173,16 @@ struct ComparedPage {
   static constexpr std::size_t differences_max = 20;
 
   std::uint64_t revision = 0;
-  std::uint64_t keys = 0;  // The number of the standby's keys that this page has compared.
+  // The number of this standby's keys that were compared with the replicated cluster in this page of `whitewater
+  // standby verify`.
+  std::uint64_t keys = 0;
   // The number of the standby's keys that were left to compare, including those of this page.
   std::uint64_t keys_left = 0;
   std::uint64_t difference_count = 0;
   std::vector<std::string> differences{};  // Descriptions of the first differences, up to `differences_max`.
   std::string next_key{};                  // The key at which the next page begins, or empty if this is the last page.
-  // The command `whitewater standby verify` fills in these two lists, from its separate check of the source's members
-  // and limits.
+  // The problems (`obstacles`) and warnings (`caveats`) from a separate check of the replicated cluster's members and
+  // limits. The command `whitewater standby verify` fills them in.
   std::vector<std::string> obstacles{};
   std::vector<std::string> caveats{};
 };
