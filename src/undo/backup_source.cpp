@@ -50,15 +50,15 @@ class BackupState final : public State {
     read_records(*history_, observer_, "reading their values", [&](kv::RecordId id, const kv::RecordView& record) {
       if (next != wanted.end() && next->id == id && next->key == record.key) visit((next++)->tag, id, record);
     });
-    // Fail if a listed record was not found. Otherwise its key would appear not to have existed at the target revision,
-    // and the undo would delete it.
+    // Fail if a record that an earlier scan of the backup found is now missing. Otherwise its key would appear not to
+    // have existed at `revision_`, and `whitewater undo` would delete it from the cluster.
     if (next != wanted.end())
       throw base::FatalError(base::ExitCode::corrupt, history_->name() + " has changed while it was read: try again");
   }
 
  private:
-  // Fills in the record ids of keys that did not come from list(), and removes the keys that do not exist from
-  // `wanted`.
+  // Scans the backup for the record id of each key in `wanted`, for callers that know only the keys. Removes from
+  // `wanted` the keys that do not exist at `revision_`.
   void look_up(std::vector<Wanted>& wanted) const {
     boost::unordered_flat_map<std::string_view, Wanted*> by_key;
     for (Wanted& one : wanted) by_key[one.key] = &one;
@@ -74,8 +74,8 @@ class BackupState final : public State {
   std::optional<backup::Time> received_at_;
 };
 
-// Visits the changes in `span` that the snapshot holds, and calls `fill` for any earlier part that it lacks. Returns
-// the rest of the span that is still to be read.
+// Visits the changes that the snapshot `file` holds for the revisions in `span`. If `span` begins before the snapshot's
+// history does, `fill` is first called for the missing revisions. Returns the part of `span` that remains to be read.
 Span read_snapshot(const backup::SnapshotFile& file, kv::Revision revision, Span span, const Observer& observer,
                    const VisitChange& visit, const FillSpan& fill) {
   const Span held{std::max(span.after, file.compacted()), std::min(span.until, revision)};
@@ -198,10 +198,11 @@ Dated FolderSource::revision_at(backup::Time time, std::optional<kv::Revision> p
   }
   if (moment.is_behind)
     return {revision, fmt::format("{} was still catching up at that time, at revision {}", name(), revision)};
-  // A running backup records a period without changes only when that period ends. So check whether the revision is
-  // still the same in the next increment, or else in the live cluster.
+  // A backup records an idle period only when that period ends, so it can look like a gap. The cluster was merely idle
+  // if the next incremental backup, or else the live cluster, is still at `revision`.
   const bool is_unchanged = revision == (moment.next_time ? moment.next_revision : present.value_or(0));
-  // If the next increment arrived late or never, its changes may have happened before `time`.
+  // Check that the following incremental backup arrived on time. If it came late or never, some of its changes may have
+  // happened before `time`, and `revision` may be too old.
   const bool has_kept_up = moment.next_time && moment.is_current_at(*moment.next_time);
   if (is_unchanged || moment.time == time || (moment.obstacle.empty() && has_kept_up)) return {revision};
   const std::string next =
@@ -227,7 +228,8 @@ std::unique_ptr<State> FolderSource::state_at(kv::Revision revision) const {
         std::make_shared<backup::Chain>(*folder_, catalog_, *full, std::move(snapshot), reach), revision, observer_,
         reach.time);
   }
-  // No earlier snapshot leads to the revision, but the next snapshot may still have it in its history.
+  // `revision` cannot be rebuilt from an older snapshot and the incremental backups after it. But the next newer
+  // snapshot may still have it in its uncompacted history.
   if (auto snapshot = later == fulls_.end() ? nullptr : open(*later)) {
     if (snapshot->compacted() <= revision)
       return std::make_unique<BackupState>(std::move(snapshot), revision, observer_);
@@ -241,8 +243,8 @@ void FolderSource::read_increments(Span span, const VisitChange& visit, const Fi
   const kv::Revision last = std::min(span.until, end_);
   kv::RecordId done{span.after, kv::record_sub_meta};
   backup::Time current_at;  // The time at which the backup was last up to date.
-  // A large revision can span several increments. Its changes are buffered here until it is complete, because the
-  // remaining increments may be lost.
+  // A large revision can be split over several incremental backups, and the later ones may be missing. Its changes wait
+  // here until all have been read, so that `visit` never sees only a part of a revision.
   std::vector<KeptChange> waiting;
   const auto on_increment = [&](backup::Time time, const backup::Increment& increment) {
     const bool is_late = time - current_at > backup::silence_max;
@@ -265,8 +267,8 @@ void FolderSource::read_increments(Span span, const VisitChange& visit, const Fi
     return done < kv::RecordId{last, kv::record_sub_meta};
   };
   for (std::size_t i = 0; i < changes_.size() && done < kv::RecordId{last, kv::record_sub_meta}; ++i) {
-    // Skip the files that end before the span, except for the last of them, which shows when the backup was last up to
-    // date.
+    // Skip the incremental backup files that end before the first revision in `span`. The last such file is still read,
+    // because it shows when the backup was last up to date.
     if (i + 2 < changes_.size() && changes_[i + 2].at.revision() < span.after) continue;
     observer_.on_count("reading the files of changes", i, changes_.size());
     if (const std::string damage = read_changes(*folder_, changes_[i], on_increment); !damage.empty())

@@ -13,7 +13,8 @@ namespace whitewater::undo {
 
 struct Dated {
   kv::Revision revision = 1;  // The newest revision that the backup had received by the requested time.
-  // The reason why a later revision may have been current at that time, or empty if `revision` is certain.
+  // Why the cluster may already have been past `revision` at the time that the user asked for, such as a gap in the
+  // backup. It is empty if `revision` is certain.
   std::string doubt{};
 };
 
@@ -39,9 +40,9 @@ class BackupSource {
   // Returns the last few changes in the backup, oldest first and only from complete revisions. The list may be empty.
   [[nodiscard]] const std::deque<KeptChange>& last_changes() const { return last_changes_; }
 
-  // Both functions visit the changes in `span` in order, and call `fill` for each part of it that they lack.
-  // read_increments() reads the incremental backups, whose changes have timestamps. read_snapshots() reads each
-  // snapshot's history since its last compaction, which has no timestamps.
+  // Both functions visit the changes of the revisions in `span` in order. For each range of revisions that is missing
+  // from the backup, they call `fill` instead. read_increments() reads the incremental backups, whose changes have
+  // timestamps. read_snapshots() reads each snapshot's history since its last compaction, which has no timestamps.
   virtual void read_increments(Span span, const VisitChange& visit, const FillSpan& fill) const = 0;
   virtual void read_snapshots(Span span, const VisitChange& visit, const FillSpan& fill) const = 0;
 

@@ -10,27 +10,31 @@ namespace {
 // in pairs.
 constexpr std::size_t ticks_max = 1UL << 16;
 constexpr std::size_t first_key_bytes_max = 200;
-constexpr int bursts_max = 5;   // The maximum number of bursts for each kind of change.
+// The maximum number of bursts (periods of unusually frequent changes) to report. It applies separately to added,
+// changed and deleted keys.
+constexpr int bursts_max = 5;
 constexpr int thresholds = 40;  // The number of density thresholds to try. Each is twice the previous one.
 constexpr double burst_changes_min = 10;
 constexpr double density_ratio_min = 3;
-// The minimum log-likelihood ratio of a burst. Random variation stays below it even over millions of changes.
+// A period counts as a burst of changes only if the log-likelihood ratio of "the rate was higher here" to "the rate was
+// constant" reaches this value. Random variation stays below it even over millions of changes.
 constexpr double evidence_min = 20;
-// The rest of the history must be at least this fraction of a burst's length, because a burst needs a baseline to stand
-// out from.
+// A period counts as a burst of changes only if the history outside it is at least this fraction of its length.
+// Otherwise there is too little data to tell the normal rate of changes.
 constexpr double rest_length_min = 0.1;
-// A change is merged into an adjacent burst if it is within these distances, and if a change at the background rate
-// would fall that close with at most this probability.
+// A burst (a period of unusually frequent changes) is extended to a neighbouring change that is within this time, or
+// within this many revisions if there are no timestamps. The gap must also be so short that, at the normal rate of
+// changes, its probability is at most `neighbour_chance_max`.
 constexpr std::int64_t neighbour_ms_max = 10'000;
 constexpr kv::Revision neighbour_revisions_max = 100;
 constexpr double neighbour_chance_max = 0.05;
 
-// Finds the bursts among the changes of one kind. It picks the strongest burst first, and then searches the remaining
-// history.
+// Finds bursts: periods in which keys were added, changed or deleted much faster than in the rest of the history. It
+// picks the burst that is least likely to be chance, and then repeats the search without it.
 class BurstSearch {
  public:
-  // Distances are normalized so that all revisions together have length 1, and so does the total time. A revision
-  // without a timestamp counts as an average revision's share of the time.
+  // The distance between two changes is the fraction of all revisions that lies between them, plus the fraction of the
+  // total time. A revision without a timestamp is assumed to take the average time per revision.
   BurstSearch(const std::vector<Stretch>& ticks, kv::Revision revisions, const Stretch::End& last)
       : ticks_(ticks),
         is_taken_(ticks.size()),
@@ -44,8 +48,8 @@ class BurstSearch {
 
   std::vector<Stretch> find() {
     for (int left = bursts_max; left > 0 && take_burst();) --left;
-    // Extend each burst to the nearby changes on both sides. A mistake may begin slowly, and an undo that starts too
-    // late would miss its first keys.
+    // Extend each burst of changes to the nearby changes on both sides. An accidental mass delete, for example, may
+    // begin slowly, and a user who reverts only its fastest part would miss the first keys.
     for (std::size_t i = 1; i < ticks_.size(); ++i) {
       if (is_taken_[i - 1] && is_near_previous(i)) is_taken_[i] = continues_[i] = true;
     }
@@ -77,7 +81,8 @@ class BurstSearch {
     return (count_ - run.count + 0.5) / (length_ - length_of(run));
   }
 
-  // Returns the run of ticks whose change count most exceeds the count expected at `density` (Kadane's algorithm).
+  // Returns the consecutive elements of `ticks_` in which the number of changes most exceeds the number expected at the
+  // rate `density` (Kadane's algorithm).
   [[nodiscard]] Run densest(double density) const {
     const auto surplus_of = [&](const Run& run) {
       return run.count == 0 ? -HUGE_VAL : run.count - density * length_of(run);
@@ -126,12 +131,17 @@ class BurstSearch {
   }
 
   const std::vector<Stretch>& ticks_;
-  std::vector<bool> is_taken_;   // For each tick, whether it belongs to a burst.
-  std::vector<bool> continues_;  // For each tick, whether it is in the same burst as the previous tick.
+  // For each element of `ticks_`, whether it belongs to a burst (a period of unusually frequent changes).
+  std::vector<bool> is_taken_;
+  // For each element of `ticks_`, whether it is in the same burst of changes as the previous element.
+  std::vector<bool> continues_;
   double per_revision_;
   double per_ms_;
-  double length_;     // The length of the history outside the bursts found so far.
-  double count_ = 0;  // The number of changes outside the bursts found so far.
+  // The length of the searched history in the units of distance(), minus the periods that take_burst() has already
+  // picked.
+  double length_;
+  // The number of changes in `ticks_`, minus those in the periods that take_burst() has already picked.
+  double count_ = 0;
 };
 
 void join_neighbours(std::vector<Stretch>& ticks) {

@@ -18,8 +18,11 @@ struct Stretch {
   struct End {
     kv::Revision revision = 0;
     std::optional<backup::Time> time{};
-    std::int64_t elapsed_ms = 0;  // The time since the first known timestamp. It never decreases.
-    kv::Revision untimed = 0;     // The number of revisions up to this point that have no known timestamp.
+    // The time from the first timestamped change in the history to `revision`. It never decreases, even if the clock
+    // went back.
+    std::int64_t elapsed_ms = 0;
+    // How many of the history's revisions up to `revision` have no known timestamp.
+    kv::Revision untimed = 0;
   };
   Kind kind = Kind::added;
   std::uint64_t count = 0;
@@ -35,17 +38,19 @@ class Tally {
   // Counts one change. Changes must be added in revision order.
   void add(const Change& change);
 
-  // Returns one summary for each kind of change that has occurred.
+  // Returns the count and the extent of all key creations, of all updates and of all deletions passed to add(). A kind
+  // that never occurred is left out.
   [[nodiscard]] std::vector<Stretch> totals() const;
-  // Returns one entry for each revision that has changes of this kind. In a very long history, adjacent entries are
-  // merged.
+  // Returns the changes of one kind (added, changed or deleted keys), summarized as one Stretch per revision. In a very
+  // long history, a Stretch covers several adjacent revisions, to bound the memory.
   [[nodiscard]] const std::vector<Stretch>& ticks(Kind kind) const { return ticks_.at(static_cast<std::size_t>(kind)); }
-  // Returns the few strongest bursts of each kind of change, in revision order.
+  // Returns the parts of the history in which keys were added, changed or deleted much faster than usual, in revision
+  // order. Only the few most significant are returned for each of the three kinds.
   [[nodiscard]] std::vector<Stretch> bursts() const;
 
  private:
-  // For each kind of change, a list of "ticks". A tick summarizes the changes of one revision, or of a few adjacent
-  // ones.
+  // Three lists, for added, changed and deleted keys. Each element (a "tick") summarizes the changes of one revision,
+  // or of a few adjacent ones.
   std::array<std::vector<Stretch>, kind_count> ticks_;
   kv::Revision first_revision_ = 0;
   Stretch::End latest_;

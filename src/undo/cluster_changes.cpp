@@ -14,8 +14,8 @@ namespace whitewater::undo {
 namespace {
 
 constexpr kv::Revision etcd_batch_revisions = 1000;
-// The maximum number of watches whose start revisions are staggered one batch apart. etcd serves all of them in a
-// single pass over its history.
+// etcd sends a watch only 1,000 revisions per pass over its history, but serves all watches in the same pass. So a long
+// history is read with up to this many parallel watches, which start 1,000 revisions apart.
 constexpr kv::Revision staggered_watches_max = 16;
 // With more key ranges than this, a single watch covers them all, because each watch costs etcd a pass over its
 // history.
@@ -23,20 +23,21 @@ constexpr std::size_t separate_ranges_max = 8;
 // The maximum number of watches to create on one stream, including the probe watches from question().
 constexpr kv::Revision created_watches_max = 200;
 
-// The method by which the reader detects that a watch has caught up, if it gets no event at the last requested
-// revision.
+// How to detect that a watch has delivered all past events up to a given revision. This is needed because that revision
+// may have no event for the watched keys.
 enum class Ending : std::uint8_t {
   // The response to a progress request shows that the watch has caught up.
   progress,
-  // An older etcd responds to a progress request immediately, even if the watch lags. But it creates no watch during a
-  // catch-up pass over its history, and it starts a pass every 0.1 s. So the watch has caught up once two more watches
-  // have been created, each after a second without events.
+  // Older etcd versions reply to a progress request even if the watch lags, so the creation of dummy watches serves as
+  // a barrier instead. etcd sends past events in a pass that starts every 0.1 s, and creates no watch during a pass. If
+  // two dummy watches are created, each after a second without events, a pass in between has found nothing left to
+  // send.
   barrier,
-  // The JSON API accepts no further requests on a stream. So the reader watches all keys, which guarantees an event at
-  // the last revision.
+  // Watch all keys, so that every revision has an event, and stop at the event of the last wanted revision. This is for
+  // the JSON API, which cannot send a progress request on an open stream.
   last_event,
-  // The reader assumes that the watch has caught up when the stream goes silent. This is the fallback over JSON for a
-  // user who may not read all keys.
+  // Assume that the watch has caught up when the stream goes silent. This is the last resort, for a user who can use
+  // only the JSON API and may not watch all keys.
   silence,
 };
 
@@ -57,8 +58,8 @@ class Replay {
   // Returns the revision up to which all changes have been visited.
   [[nodiscard]] kv::Revision done() const { return done_; }
 
-  // Reads changes from one watch stream. Returns an error message, or an empty string on success. Even after success,
-  // the span may need another stream.
+  // Opens one watch stream and reads changes from it. Returns an error message, or an empty string on success. The
+  // caller must call it again until done() reaches the last wanted revision.
   [[nodiscard]] std::string run_at(client::Endpoint endpoint, const client::Target& target) {
     endpoint.speaks_grpc = ending_ == Ending::progress || ending_ == Ending::barrier;
     const kv::Revision first = done_ + 1;
@@ -68,13 +69,14 @@ class Replay {
         endpoint, client::request_of(client::reading("/etcdserverpb.Watch/Watch"), creation(first)), target.deadline());
     for (kv::Revision id = 2; id <= watches; ++id) stream.send(creation(first + (id - 1) * etcd_batch_revisions, id));
 
-    // Holds the first batch of events from each staggered watch, by watch id, until all earlier batches have been
-    // visited.
+    // Parallel watches read consecutive ranges of revisions, and their responses may arrive in any order. This map
+    // holds the first response of each, by watch id, until all earlier ranges have been visited.
     std::map<std::int64_t, etcdserverpb::WatchResponse> waiting;
     const std::chrono::milliseconds pause(ending_ == Ending::progress ? 50 : 1000 * (endpoint.speaks_grpc ? 1 : 2));
     std::int64_t next_id = 1;
     kv::Revision created = 0;
-    int barriers = 0;  // The number of probe watches that were created since the last event.
+    // The number of dummy watches that the server has created since it last sent an event. See Ending::barrier.
+    int barriers = 0;
     for (auto deadline = target.deadline(); done_ < span_.until;) {
       cluster_.observer().on_count("reading the cluster's revisions", static_cast<std::uint64_t>(done_ - span_.after),
                                    static_cast<std::uint64_t>(span_.until - span_.after));
@@ -107,8 +109,8 @@ class Replay {
       if (const std::int64_t id = std::max<std::int64_t>(response.watch_id(), 1); id >= next_id)
         waiting.try_emplace(id, std::move(response));
       for (; waiting.contains(next_id); ++next_id) {
-        // A full batch reaches the start revision of the next watch. After a batch that is not full, stop using
-        // staggered watches.
+        // The parallel watches start 1,000 revisions apart, so a response with that many revisions reaches the start of
+        // the next watch. After a shorter response, continue on a new stream with a single watch.
         is_dense_ = take(waiting.extract(next_id).mapped()) >= etcd_batch_revisions;
         if (!is_dense_ || next_id == watches) return {};
       }
@@ -160,7 +162,8 @@ class Replay {
   Cluster& cluster_;
   const VisitChange& visit_;
   kv::Revision done_;
-  // True if etcd's last batch of events was full, so that the next stream should use staggered watches.
+  // True if etcd's last watch response held its maximum of 1,000 revisions. More history is then likely to follow, so
+  // the next stream reads it with several watches in parallel.
   bool is_dense_ = false;
 };
 

@@ -11,8 +11,8 @@ namespace {
 // Reading the values of this many keys takes about a second.
 constexpr std::size_t quickly_read_keys_max = 10'000;
 
-// Lists both states and returns the keys that may differ, judging only by their revisions. Keys that are known to be
-// equal are dropped before sorting.
+// Lists the selected keys in `comparison.from` and `comparison.to`, and returns those that may differ, judging only by
+// their revisions. Keys that are known to be equal are dropped before sorting.
 Differences list_both(const Comparison& comparison, const Selection& selection) {
   struct Ids {
     kv::RecordId from;
@@ -28,8 +28,8 @@ Differences list_both(const Comparison& comparison, const Selection& selection) 
       if (found->second.from.main == 0 && found->second.to.main == 0) listed.erase(found);
     });
   };
-  // List `to` first. In an undo, `to` is the past state and may take long to list, and the current state should be read
-  // as late as possible.
+  // List the keys of `to` first. For `whitewater undo`, `to` may be a backup that is slow to scan, and `from` is the
+  // live cluster. Reading the cluster last keeps its listing as fresh as possible.
   list(comparison.to, &Ids::to);
   list(comparison.from, &Ids::from);
   const bool relies_on_presumption = comparison.lineage == Lineage::presumed && listed.size() > quickly_read_keys_max;

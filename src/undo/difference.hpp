@@ -23,7 +23,8 @@ struct Side {
 
   [[nodiscard]] static Side of(kv::Revision revision, std::string_view value, kv::LeaseId lease = 0);
   [[nodiscard]] bool exists() const { return id.main != 0; }
-  // Returns true if both sides have the same value and lease, or if the key exists in neither.
+  // Returns true if this Side and `other`, two versions of one key, have the same value and lease. Also returns true if
+  // the key exists in neither.
   [[nodiscard]] bool holds(const Side& other) const {
     return exists() == other.exists() && digest == other.digest && lease == other.lease;
   }
@@ -33,7 +34,9 @@ struct Difference {
   std::string key;
   Side from;
   Side to;
-  kv::Revision created = 0;  // The key's create revision in `to`, or in `from` if the key does not exist in `to`.
+  // The key's create revision. It comes from the target state (`to`), or from the original state (`from`) if the key
+  // exists only there.
+  kv::Revision created = 0;
 
   [[nodiscard]] Kind kind() const {
     if (!to.exists()) return Kind::deleted;
@@ -45,12 +48,14 @@ struct Difference {
 // value, so the value need not be read.
 enum class Lineage : std::uint8_t {
   unknown,
-  presumed,  // The history is probably the same. This is trusted only if reading all values would take long.
+  // The two compared states probably come from the same cluster history. Values are still read and compared, unless
+  // there are so many keys that this would take long.
+  presumed,
   same,
 };
 
-// A callback that receives each value as it is read, together with the key's Difference and the Side that was just
-// filled in.
+// A callback that receives each value read while two states of the store are compared. The Difference is that of the
+// value's key. The Side is its member `from` or `to`, whichever describes `value`.
 using VisitValue = std::function<void(const Difference&, Side&, std::string_view value)>;
 
 struct Comparison {
@@ -62,8 +67,9 @@ struct Comparison {
 };
 
 struct Differences {
-  std::vector<Difference> keys;          // The keys that differ, in ascending order.
-  std::vector<std::string> unmatched{};  // The selection's patterns that match no key in either state.
+  std::vector<Difference> keys;  // The keys that differ, in ascending order.
+  // The user's key patterns that match no key in either of the two compared states of the store.
+  std::vector<std::string> unmatched{};
 };
 [[nodiscard]] Differences compare(const Comparison& comparison, const Selection& selection);
 

@@ -22,16 +22,17 @@ bool may_write(Cluster& cluster, const KeyRange& range) {
     (void)cluster.ask<etcdserverpb::TxnResponse>(client::writing("/etcdserverpb.KV/Txn"), request);
     return true;
   } catch (const Refusal& refusal) {
-    // With keys of several megabytes, even this check is too large. Assume permission, and let the actual writes fail
-    // if it is missing.
+    // With keys of several megabytes, even the transaction that only tests the permission exceeds the request size
+    // limit. Assume that the user has permission, and let the real writes fail if not.
     if (refusal.is_too_large()) return true;
     if (!refusal.is(api::Error::permission_denied)) throw;
     return false;
   }
 }
 
-// Returns the first step whose key the user may not write, or null if there is none. A denied range is halved and
-// checked again, because a user may have permission for each key but not for the range that spans them.
+// Returns the first of the planned writes in `steps` whose key the user may not write, or null if there is none. It
+// tests a whole range of keys at once. If permission is denied, it halves the range and retries, because a user may
+// have permission for each key but not for the range that spans them.
 const Difference* first_forbidden(Cluster& cluster, std::span<const Difference> steps) {
   for (std::size_t count = steps.size(); !steps.empty();) {
     count = std::min(count, steps.size());
@@ -73,9 +74,9 @@ StoreRoom check_store(Cluster& cluster, std::uint64_t added_bytes) {
   const std::int64_t quota = status.dbsizequota() != 0 ? status.dbsizequota() : quota_in_metrics(cluster);
   if (quota <= 0) return {};
   const auto added = static_cast<std::int64_t>(added_bytes);
-  // When etcd reaches its quota, it rejects the writes of all clients. It compares the quota with the size of its
-  // database file, whose pages may be half empty, and its status lags behind the writes. So 5% of the quota is kept
-  // free.
+  // etcd rejects the writes of all clients once its database file reaches the quota, so estimate with a margin. The new
+  // data counts twice, because the file's pages may be half empty. Another 5% of the quota is kept free, because the
+  // size that etcd reports lags behind the writes.
   const std::int64_t needed =
       cluster.is_etcd()
           ? std::max(status.dbsizeinuse() + 2 * added, status.dbsize() + std::min(added, quota / 20)) + quota / 20

@@ -9,8 +9,8 @@
 namespace whitewater::undo {
 namespace {
 
-// Returns true if the key has a lease in either state. An undo skips such keys, because it must neither restore an old
-// lock nor remove one that is held now.
+// Returns true if the key has a lease now, or had one at the revision being restored. `whitewater undo` skips such
+// keys, because it must neither restore an old lock nor remove one that is held now.
 bool is_leased(const Difference& one) { return one.from.lease != 0 || one.to.lease != 0; }
 
 bool is_within(Scope scope, const Difference& one) {
@@ -36,8 +36,8 @@ Plan plan_of(std::vector<Difference> keys, const State& present, Scope scope, co
     return true;
   };
   std::erase_if(plan.steps, is_left);
-  // Read the values that the steps overwrite a second time, and save them only now. This keeps the values of untouched
-  // keys out of the plan's file.
+  // Save the current value of each key that will be overwritten, so that the undo can itself be reverted. The values
+  // are read a second time for this, because only now is it known which keys will be written.
   constexpr std::uint64_t not_saved = UINT64_MAX;
   std::vector<State::Wanted> wanted;
   for (std::size_t i = 0; i < plan.steps.size(); ++i) {
@@ -61,8 +61,9 @@ Plan make_plan(const State& present, const State& past, Lineage lineage, const S
     if (&side == &one.to && is_within(scope, one) && !is_leased(one) && !one.from.holds(one.to))
       side.saved_at = save(value);
   };
-  // If changed keys are to be reverted, do not merely presume that both states share a history. A wrong presumption
-  // would hide keys that have changed.
+  // Lineage::presumed skips keys that have the same mod revision in `past` and `present`. If the two come from
+  // different cluster histories after all, that hides changed values. So compare all values if changed keys are to be
+  // reverted.
   if (lineage == Lineage::presumed && scope.reverts_changed) lineage = Lineage::unknown;
   Differences found = compare({present, past, lineage, on_value}, selection);
   Plan plan = plan_of(std::move(found.keys), present, scope, save);

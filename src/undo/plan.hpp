@@ -8,7 +8,8 @@
 
 namespace whitewater::undo {
 
-// Selects which kinds of difference an undo reverts. Deleted keys are always restored.
+// Selects what `whitewater undo` does with keys that were changed or added since the revision that it restores. Keys
+// that were deleted since then are always restored.
 struct Scope {
   bool reverts_changed = false;
   bool deletes_added = false;
@@ -17,28 +18,35 @@ struct Scope {
 struct Plan {
   std::vector<Difference> steps;  // The writes to perform, sorted by key.
   // The next four lists hold the keys that differ but that the undo leaves unchanged.
-  std::vector<std::string> leased{};     // Keys that have a lease now or had one in the past state.
-  std::vector<std::string> changed{};    // Modified keys, if Scope::reverts_changed is false.
-  std::vector<std::string> added{};      // New keys, if Scope::deletes_added is false.
-  std::vector<std::string> overtaken{};  // Keys that someone else wrote after the change or plan being undone.
+  // Keys that are skipped because they have a lease now, or had one at the revision being restored.
+  std::vector<std::string> leased{};
+  // Keys that were modified since the revision being restored, but are skipped because Scope::reverts_changed is false.
+  std::vector<std::string> changed{};
+  // Keys that were created since the revision being restored, but are not deleted because Scope::deletes_added is
+  // false.
+  std::vector<std::string> added{};
+  // Keys that are skipped because reverting them would overwrite a newer write by another client.
+  std::vector<std::string> overtaken{};
   // The keys that were written and then deleted within the revisions that are being reverted.
   std::vector<std::string> written_before_delete{};
   std::vector<std::string> unmatched{};  // The selection's patterns that match no key.
 };
 
-// A callback that saves a value in the plan's file and returns its offset.
+// A callback that saves a value in the file where `whitewater undo` records its planned writes. Returns the value's
+// offset in that file.
 using SaveValue = std::function<std::uint64_t(std::string_view)>;
 
-// Divides `keys` into the steps to write and the keys to leave unchanged, and saves the values that the steps will
-// overwrite. The caller must have sorted `keys`, filled in both sides of each, and saved the values to be written.
+// Divides `keys` into those to write and those to leave unchanged, and saves the current values that will be
+// overwritten. `keys` must be sorted, and each must have its current content in `from` and its target content in `to`.
+// The caller must already have saved the target values.
 [[nodiscard]] Plan plan_of(std::vector<Difference> keys, const State& present, Scope scope, const SaveValue& save);
 // Returns a plan that restores the selected keys to their state in `past`. Saves both the current and the target value
 // of each step.
 [[nodiscard]] Plan make_plan(const State& present, const State& past, Lineage lineage, const Selection& selection,
                              Scope scope, const SaveValue& save);
 
-// Returns the steps of a saved plan that remain to be done. Their writes will be conditional on the keys' current
-// revisions.
+// Resumes an interrupted undo. `steps` are all the writes that it had planned, and the result holds those that remain
+// to be done. They will be conditional on the keys' revisions in `present`.
 [[nodiscard]] Plan rest_of(std::vector<Difference> steps, const State& present);
 
 // Returns the steps in the order in which to write them. Steps that free space come first, so that a plan whose result
@@ -46,9 +54,11 @@ using SaveValue = std::function<std::uint64_t(std::string_view)>;
 // Kubernetes namespace precedes its objects and an owner precedes its dependents.
 [[nodiscard]] std::vector<const Difference*> write_order(const std::vector<Difference>& steps);
 
-// Returns a lower bound on the bytes that a step adds to the store, including the store's history.
+// Returns a lower bound on the bytes that the planned put or delete `step` adds to the store, including the store's
+// history.
 [[nodiscard]] std::uint64_t added_bytes(const Difference& step);
-// Returns a message if the steps would exceed the prefix quota `use`, or an empty string if they fit.
+// Returns a message if the planned writes in `steps` would exceed the prefix quota `use`, or an empty string if they
+// fit.
 [[nodiscard]] std::string excess_over(const kv::QuotaUse& use, const std::vector<Difference>& steps);
 
 }  // namespace whitewater::undo

@@ -21,7 +21,8 @@ void put_side(base::ByteWriter& writer, const Side& side) {
   writer.bytes({side.digest.data(), side.digest.size()});
 }
 
-// Reads the index of a plan file sequentially, and computes its checksum along the way.
+// Reads the index (the list of planned writes) of a file that `whitewater undo` has saved. It reads sequentially, and
+// computes the index's checksum along the way.
 class IndexReader {
  public:
   IndexReader(const backup::Input& file, std::uint64_t begin) : file_(file), begin_(begin), at_(begin) {}

@@ -37,7 +37,8 @@ class PlanWriter {
 };
 
 [[nodiscard]] SavedPlan read_plan(const backup::Input& file);
-// Reads the saved value of `side` into `out`, and throws if it does not match its digest.
+// Reads into `out` the value that `whitewater undo` saved in `file` at the offset `side.saved_at`. Throws if the
+// value's hash does not match `side.digest`.
 void read_saved_value(const backup::Input& file, const Side& side, std::string& out);
 
 }  // namespace whitewater::undo

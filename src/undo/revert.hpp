@@ -1,9 +1,11 @@
 // Revert plans how to undo the changes of a range of revisions, as `git revert` does for commits. It does no I/O of its
 // own.
 //
-// Each key returns to its value just before its first change in that range. A key that was deleted in the range instead
-// gets the value that it had when it was deleted, which preserves what other clients wrote during a slow delete. A key
-// that someone has written since the range is left unchanged.
+// Each key returns to the value that it had just before its first change in that range. A key that someone has written
+// since the range is left unchanged.
+//
+// A key that was deleted in the range gets back the last value that it had. A mass delete can take a while, and this
+// rule keeps what other clients wrote to the key before the delete reached it.
 #pragma once
 
 #include <map>
@@ -18,10 +20,11 @@ class Revert {
   // clients.
   Revert(std::optional<Kind> only, SaveValue save) : only_(only), save_(std::move(save)) {}
 
-  // Must be called for each change to a selected key in the reverted revisions, oldest first. Returns whether the
-  // change will be reverted.
+  // Call this for each change that the user's keys had in the range of revisions to undo, oldest first. Returns whether
+  // the change will be reverted.
   bool add(const Change& change);
-  // Returns the plan. `before` is the state of the store just before the first reverted revision.
+  // Returns the writes that revert the changes passed to add(). `before` is the state of the store just before the
+  // first revision to undo, and `present` is the live cluster's current state.
   [[nodiscard]] Plan finish(const State& before, const State& present) &&;
 
  private:
@@ -31,9 +34,12 @@ class Revert {
   };
   struct Trace {
     std::optional<Version> latest;  // The key's state after its latest change, or nullopt before the first.
-    // The state to restore, or nullopt for the key's state before the reverted revisions.
+    // The version of the key to write back. If it is nullopt, the key gets the value that it had before the whole range
+    // of revisions to undo.
     std::optional<Version> target;
-    std::optional<Side> result;  // The key's state after its last reverted change, or nullopt if there is none.
+    // The key's content after the last of its changes that are to be undone. It is nullopt if no change to this key is
+    // to be undone.
+    std::optional<Side> result;
     bool is_latest_taken_back = false;
   };
 

@@ -25,7 +25,7 @@ class Pattern {
   [[nodiscard]] static Pattern of_namespace(const std::string& root, const std::string& name);
 
   [[nodiscard]] bool matches(std::string_view key) const;
-  // Returns a key range that contains every matching key.
+  // Returns a key range that contains every key that this pattern matches.
   [[nodiscard]] const KeyRange& range() const { return range_; }
   // Returns the text by which messages refer to this pattern.
   [[nodiscard]] const std::string& text() const { return text_; }
@@ -36,7 +36,9 @@ class Pattern {
   bool is_prefix_;
   KeyRange range_;
   std::string text_;
-  std::string namespace_;  // The Kubernetes namespace to match, or empty for an ordinary pattern.
+  // The Kubernetes namespace whose objects this pattern matches. It is empty if the pattern is a key, a prefix or a
+  // wildcard instead.
+  std::string namespace_;
 };
 
 struct Selection {
@@ -48,13 +50,13 @@ struct Selection {
   [[nodiscard]] std::vector<KeyRange> ranges() const;
 };
 
-// Finds the patterns of a selection that match no key, which are most likely typing errors.
+// Finds the key patterns on a command line that match no key, which are most likely typing errors.
 class Coverage {
  public:
   explicit Coverage(const Selection& selection) : selection_(selection), unmatched_(selection) {}
 
-  // Records which patterns match `key`, and returns whether the key is selected. An exclusion counts as matched only by
-  // a key that would be selected without it.
+  // Records which patterns match `key`. Returns true if an include pattern matches it and no exclude pattern does. A
+  // key that no include pattern matches is ignored, so it does not mark an exclude pattern as used.
   bool see(std::string_view key);
   // Returns the texts of the patterns that no key has matched so far.
   [[nodiscard]] std::vector<std::string> unmatched() const;

@@ -35,8 +35,8 @@ Sources::Sources(Cluster* cluster, const BackupChoice& choice, const Observer& o
   } else {
     open_file(choice);
   }
-  // A backup moves a history into an "aside" folder when the members have been rolled back to older disks. The live
-  // cluster has since reused those revision numbers, so that history is not its own.
+  // If a cluster is rolled back to older disks, `whitewater backup` moves the abandoned history into an "aside" folder.
+  // The live cluster has since reused those revision numbers, so treat such a folder as a different cluster's backup.
   const std::filesystem::path path = std::filesystem::canonical(choice.path);
   if (backup::is_aside_name((is_folder ? path : path.parent_path()).filename().string())) kinship_ = Kinship::foreign;
   if (is_cluster_a_source()) compare_histories();
@@ -61,8 +61,8 @@ void Sources::compare_histories() {
     cluster_trusted_from_ = 0;
     if (std::ranges::all_of(keys, is_equal)) return;
   } catch (const Refusal& refusal) {
-    // Any other refusal proves nothing about the history: the revision is compacted, or this user may not read those
-    // keys.
+    // Only the error "future revision" shows that the live cluster lacks the backup's last changes. Other errors, such
+    // as a compacted revision or a missing permission, do not show that the two histories differ.
     if (!refusal.is(api::Error::future_revision)) return;
   }
   kinship_ = Kinship::foreign;

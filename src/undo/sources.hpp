@@ -48,7 +48,9 @@ class Sources {
   // How the backup's revisions relate to those of the live cluster.
   enum class Kinship : std::uint8_t {
     same,
-    alike,    // The backup is from an etcd with the same members, which may have been restored since.
+    // The backup has no cluster id, but shares a member id with the live cluster. The histories may still differ,
+    // because etcd keeps its member ids when it is restored.
+    alike,
     foreign,  // The backup has a different history than the live cluster.
   };
 
@@ -64,7 +66,8 @@ class Sources {
   Kinship kinship_ = Kinship::same;
   kv::Revision cluster_trusted_from_ = 0;  // Revisions before this one are never read from the live cluster.
   base::ClusterId chosen_;                 // The cluster that was selected from those in the backup folder.
-  // The other clusters in the backup's folder, each with its last revision. It is empty if --cluster was given.
+  // The clusters in the backup folder other than `chosen_`, each with its last revision. The list is empty if --cluster
+  // was given.
   std::vector<std::pair<base::ClusterId, kv::Revision>> others_;
 };
 

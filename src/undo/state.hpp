@@ -39,7 +39,8 @@ class State {
   virtual void list(const Selection& selection, const VisitKey& visit) const = 0;
   // Visits the record of each key in `wanted` that exists, in any order. Only a few values are in memory at a time.
   virtual void read(std::vector<Wanted> wanted, const Visit& visit) const = 0;
-  // Returns when a backup received this state, if that is known.
+  // If this State is read from a continuous backup, returns the time at which the backup received its revision. Returns
+  // nullopt if that time is unknown.
   [[nodiscard]] virtual std::optional<backup::Time> received_at() const { return std::nullopt; }
 };
 
@@ -54,7 +55,9 @@ struct Change {
   std::string_view value{};
   kv::LeaseId lease = 0;
   kv::Revision created = 0;
-  bool is_late = false;  // True if the backup was lagging, so that the change may be much older than `time`.
+  // True if the backup was lagging behind the cluster when it received this change. `time` is the time of receipt, so
+  // the change may have been made much earlier.
+  bool is_late = false;
 
   [[nodiscard]] static Change of(kv::Revision revision, const kv::RecordView& record,
                                  std::optional<backup::Time> time = std::nullopt, bool is_late = false) {

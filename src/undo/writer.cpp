@@ -64,7 +64,8 @@ etcdserverpb::TxnRequest Writer::next_batch() const {
     if (step.to.exists()) {
       etcdserverpb::PutRequest& put = *batch.add_success()->mutable_request_put();
       put.set_key(step.key);
-      // Keep the key's current lease. Only the `edit` command writes a key that has one.
+      // If the key has a lease, keep it attached. This happens only for `whitewater edit`, because `whitewater undo`
+      // skips keys with leases.
       put.set_ignore_lease(step.to.lease != 0);
       read_saved_value(values_, step.to, *put.mutable_value());
     } else {
@@ -91,8 +92,8 @@ void Writer::write(const etcdserverpb::TxnRequest& batch) {
       written_.keys += count;
       batch_keys_ = std::min(batch_keys_ + 1, batch_keys_max_);
     } else if (!drop_overtaken(count) && !std::exchange(anchor_, std::nullopt)) {
-      // The conditions failed although no key appears changed, so some key is being created and deleted concurrently.
-      // Halve the batch to isolate that key.
+      // The transaction's conditions failed, yet a reread shows every key as expected. So some key must have been
+      // created and deleted again in between. Halve the batch to isolate that key.
       halve_or_leave(count, written_.overtaken);
     }
   } catch (const Refusal& refusal) {
@@ -101,8 +102,8 @@ void Writer::write(const etcdserverpb::TxnRequest& batch) {
   }
 }
 
-// If a step's key already has its planned content, the step counts as written. That happens after an attempt whose
-// response was lost, or when a second undo wrote the key.
+// A key that has changed but already has the value to be restored counts as written. That happens if the response to an
+// earlier attempt was lost, or if another run of `whitewater undo` wrote the key.
 bool Writer::drop_overtaken(std::size_t count) {
   const std::vector<const Difference*> steps(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(count));
   std::vector<Difference> now(count);

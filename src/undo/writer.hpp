@@ -12,20 +12,24 @@
 namespace whitewater::undo {
 
 struct Written {
-  std::uint64_t keys = 0;              // The number of keys that now have their planned content.
-  std::vector<std::string> overtaken;  // The keys that someone else wrote after the plan was made.
+  // The number of keys that now have the value that was to be restored, or were deleted as intended.
+  std::uint64_t keys = 0;
+  // The keys that were skipped because another client wrote them after `whitewater undo` had read them.
+  std::vector<std::string> overtaken;
   std::vector<std::string> too_large;  // The keys whose write exceeds the cluster's request size limit.
   kv::Revision revision = 0;           // The revision of the last transaction that is known to have succeeded.
-  // True if a request that got no response could still take effect after the user reverts this undo.
+  // True if a transaction got no response, and its only conditions are that its keys do not exist. If the user deletes
+  // the restored keys again, that transaction could still arrive and recreate them.
   bool may_write_again = false;
 };
 
 class Writer {
  public:
-  // `values` is the plan's file. `cluster`, `steps` and `values` must outlive this object.
+  // `steps` are the writes to perform, and `values` is the file that holds the values to write. `cluster`, `steps` and
+  // `values` must outlive this object.
   Writer(Cluster& cluster, const std::vector<Difference>& steps, const backup::Input& values, std::size_t batch_keys);
 
-  // Writes all steps. If it throws, written() reports what was done up to then.
+  // Performs all planned puts and deletes on the cluster. If it throws, written() reports what was done up to then.
   void run();
   [[nodiscard]] const Written& written() const { return written_; }
 
@@ -36,8 +40,8 @@ class Writer {
   // Throws if the remaining steps no longer fit into etcd's quota. This stops the undo before a write raises etcd's
   // NOSPACE alarm.
   void check_room(std::uint64_t batch_bytes);
-  // After a transaction's conditions have failed, rereads the keys of the first `count` steps and drops the steps whose
-  // keys have changed. Returns false if none has changed.
+  // Call this when the conditions of a transaction have failed. It rereads the keys of the first `count` writes in
+  // `waiting_`, and drops the writes whose keys have changed. Returns false if no key has changed.
   bool drop_overtaken(std::size_t count);
   void halve_or_leave(std::size_t count, std::vector<std::string>& left);
 
@@ -47,9 +51,9 @@ class Writer {
   std::size_t total_;
   std::size_t batch_keys_max_;
   std::size_t batch_keys_;
-  // An extra condition for each batch, which requires that a key written by the previous batch is unchanged. A stalled
-  // member may deliver an abandoned attempt after the user has reverted this undo. By then the condition "this key does
-  // not exist" is true again, and alone would not stop that attempt.
+  // An extra condition for each transaction: a key that the previous transaction wrote must be unchanged. It guards
+  // against a timed-out request that a stalled member executes much later. If the user has deleted the restored keys
+  // again by then, the usual condition "this key does not exist" would let that request recreate them.
   std::optional<etcdserverpb::Compare> anchor_;
   std::uint64_t unchecked_bytes_left_ = 0;  // The bytes that may still be written before etcd's quota is checked again.
   Written written_;
