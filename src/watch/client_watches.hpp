@@ -35,25 +35,28 @@ struct ClientOptions {
   // The number of events that one batch of changes may produce. It needs its own limit because many watches may match
   // the same change.
   std::size_t piece_events = 10'000;
-  // The size of the parts in which a long message, with previous values or from a very large revision, is passed to the
-  // codec.
+  // A long watch response is built and encoded in parts of this size, so that it is never in memory all at once. This
+  // applies to responses that have previous values (prev_kv) or come from a very large revision.
   std::size_t part_bytes = 256UL << 10;
   // Called with the total memory that this stream's watches need. If it returns false, that much memory is not
   // available, and the new watch is refused.
   std::function<bool(std::size_t bytes)> hold = [](std::size_t) { return true; };
 };
 
-// States which work the memory budget for watch events currently allows. Short responses with recent changes are always
-// allowed.
+// Watch events share a memory budget. This struct says which kinds of work still fit into it. Short responses with
+// recent changes are always allowed.
 struct Room {
-  bool for_piece = true;  // Whether another batch of history may be read.
-  bool for_part = true;   // Whether another part of a long message may be produced.
+  // Whether there is memory to read another batch of changes (a Piece) from the store.
+  bool for_piece = true;
+  // Whether there is memory to build another part of a long watch response.
+  bool for_part = true;
 };
 
 struct Outgoing {
   kv::Revision header_revision = 0;
   api::WatchResponse response;
-  // Whether this response is a part of a long message, and therefore used the allowance Room::for_part.
+  // Whether `response` holds all or part of a long message. Such output counts against the memory budget for watch
+  // events, and is produced only while Room::for_part is true.
   bool has_taken_room = false;
   // Whether the next take() is certain to return a response too, regardless of the memory budget.
   bool is_followed = false;
@@ -74,22 +77,23 @@ class ClientWatches final : public Follower {
   [[nodiscard]] bool all_of(const std::function<bool(const api::WatchCreateRequest&)>& predicate) const;
   // Queues a progress notification for each watch that has asked for them and has had no event since the previous call.
   void on_progress_time();
-  // Prepares the client to resume its watches after the stream closes. A client resumes each watch after the last
-  // revision that it has received. If that revision is compacted for any watch, this function sends a progress
-  // notification for all watches.
+  // Call this before the stream closes. The client will resume each watch after the last revision that it has received,
+  // which fails if that revision is compacted. If any watch is in that position, this function sends a progress
+  // notification, which gives the client a current revision to resume from.
   void prepare_to_resume(const kv::Store& store);
 
   // Does a bounded amount of work, and returns the next response if one is ready.
   [[nodiscard]] std::optional<Outgoing> take(const kv::Store& store, Room room = {});
   // Call this when the response from the last take() has been written and its memory released.
   void on_written() { count_lists(0); }
-  // Returns the previous values that should be loaded from disk before the next take(). Call it directly after take().
-  // See Delivery::take_cold_records.
+  // Returns the records that upcoming events need for their prev_kv field, and that should first be loaded from disk.
+  // Call it directly after fetching a response with take(). See Delivery::take_cold_records.
   [[nodiscard]] ColdRecords take_cold_records() { return delivery_ ? delivery_->take_cold_records() : ColdRecords(); }
   // Returns whether the last take() could make no progress because the memory budget did not allow it.
   [[nodiscard]] bool lacks_room() const { return lacks_room_; }
-  // Returns whether a compaction has removed the rest of a partly sent message. The stream must then be aborted, and
-  // the client resumes its watches on a new one.
+  // Long messages are read from the store part by part while they are sent. Returns true if a compaction has removed
+  // the events of a message that is only partly sent. The stream must then be aborted, and the client resumes its
+  // watches on a new one.
   [[nodiscard]] bool is_broken() const { return is_broken_; }
   // Removes a batch of watches without sending responses, so that a stream with many watches can be closed in steps.
   // Returns false when no watch is left.
@@ -120,7 +124,8 @@ class ClientWatches final : public Follower {
     Group* group = nullptr;
     // Whether the watch has had an event since the last on_progress_time().
     bool has_had_events = false;
-    // The matching changes from the batch that is currently being scanned.
+    // The events collected for this watch's next response, while a batch of the store's changes is matched against the
+    // watches.
     Events changes;
 
     // Returns the estimated memory of the watch. Its keys count four times, because copies exist in the watch, its
@@ -158,7 +163,8 @@ class ClientWatches final : public Follower {
     Outgoing outgoing;
     bool wants_previous = false;
     bool wants_fragments = false;
-    // For a very large revision, this selects the events to send, and the response itself holds none.
+    // Set if the response is for a revision that is too large to hold in memory. `outgoing` then has no events, and
+    // this object says which ones to read from the store when the response is sent.
     std::unique_ptr<Selection> selection = nullptr;
     // The serial number of the watch that this response belongs to.
     std::uint64_t serial = 0;
@@ -185,7 +191,8 @@ class ClientWatches final : public Follower {
   void drop_look(Group& group);
   void cancel_compacted(const kv::Store& store, Group& group);
   void join_those_in_step(Group& group);
-  // Returns whether the watch has caught up with the hub, and the hub has reached the watch's start revision.
+  // Returns whether the watch has finished reading past revisions and now gets new changes as they happen. It is false
+  // for a watch whose start revision is still in the future.
   [[nodiscard]] bool is_in_step(const Watch& watch) const;
   // Returns whether the stream has at least one watch, and all its watches are up to date.
   [[nodiscard]] bool are_in_step() const;
@@ -211,7 +218,8 @@ class ClientWatches final : public Follower {
   std::deque<Waiting> waiting_;
   std::optional<Delivery> delivery_;  // The state of delivering the first response in `waiting_`.
   std::size_t waiting_events_ = 0;
-  // The memory of this stream's lists of event pointers. It is included in the pool's lent_bytes().
+  // The bytes taken by the vectors of event pointers that this stream holds, without the events themselves. They are
+  // also counted in EventPool::lent_bytes(), the total for all watchers.
   std::size_t lists_bytes_ = 0;
   std::uint64_t last_serial_ = 0;
   bool lacks_room_ = false;

@@ -38,7 +38,8 @@ Delivery::Scan Delivery::scan(const kv::Store& store, const Visit& visit) {
     if (selection_ != nullptr) {
       LongRevision& revision = *selection_->revision;
       if (!revision.has_slice(cursor_.slice)) return Scan::ended;
-      // Prefer to pause between two slices of the revision, so that a slice is not read for only a few of its events.
+      // A very large revision is read from the store in chunks (slices). Pause early here, between two chunks, because
+      // a pause within a chunk may mean that it has to be read again.
       if (++work > work_per_step / 4) return Scan::paused;
       if (!revision.may_hold(cursor_.slice, range_of(*selection_))) continue;
       events = revision.read(store, cursor_.slice);
@@ -76,8 +77,8 @@ bool Delivery::find_cold_records(const kv::Store& store, const Events& events) {
   return !cold_.ids.empty();
 }
 
-// Returns whether the key index shows that the selected revision changes none of the watched keys. The index can show
-// this for a watch on few keys, unless the revision has been compacted.
+// Returns true if the key index shows that the large revision in `selection_` changes none of the watched keys, so that
+// it need not be read. The index can show this for a watch on few keys, unless the revision has been compacted.
 bool Delivery::is_unaffected(const kv::Store& store) const {
   if (selection_ == nullptr) return false;
   const kv::Revision revision = selection_->revision->revision();

@@ -14,7 +14,8 @@
 
 namespace whitewater::watch {
 
-// Selects the events that match one watch from a revision that is too large to hold in memory.
+// A revision that is too large to hold in memory, together with the watch request that determines which of its events
+// to send.
 struct Selection {
   std::shared_ptr<LongRevision> revision;
   api::WatchCreateRequest request;
@@ -27,10 +28,10 @@ struct DeliveryOptions {
   std::size_t part_bytes = 0;
 };
 
-// The records of previous values that upcoming delivery steps will read, and that may have to come from disk.
+// The store records that upcoming watch events need for their prev_kv field, and that may have to be read from disk.
 struct ColdRecords {
   std::vector<kv::RecordId> ids;
-  // A read at this revision keeps a compaction from erasing any of the records.
+  // While a read at this revision is open, a compaction cannot erase the records in `ids`.
   kv::Revision revision = 0;
 };
 
@@ -48,14 +49,16 @@ class Delivery {
     broken,     // A compaction has removed a part of a message that is already partly sent.
   };
   using Step = std::variant<Pause, api::WatchResponse>;
-  // Does a bounded amount of work, and returns either a response or the reason why there is none. If `has_room` is
-  // false, it returns only short messages. The caller must set the response's watch_id.
+  // Does a bounded amount of work, and returns either a watch response or the reason why there is none. `has_room` is
+  // false if the memory budget for watch events is used up, and long responses then have to wait. The caller must set
+  // the response's watch_id.
   [[nodiscard]] Step step(const kv::Store& store, bool has_room);
   [[nodiscard]] bool is_done() const { return is_done_; }
   // Returns the records that should be loaded into the store's cache before the next step(). Loading them is only an
   // optimization.
   [[nodiscard]] ColdRecords take_cold_records() { return std::exchange(cold_, {}); }
-  // Returns whether the last response was a part of a long message, which counts against the memory budget.
+  // Returns whether the last result of step() belongs to a watch message of more than 16 KiB. Only such messages have
+  // to wait for room in the memory budget for watch events.
   [[nodiscard]] bool has_taken_room() const { return has_taken_room_; }
 
  private:

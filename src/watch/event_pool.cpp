@@ -49,8 +49,8 @@ api::SharedEvent EventPool::previous_of(const kv::Store& store, const api::HeldE
   if (!pair) return nullptr;
   api::SharedEvent previous = share({false, std::move(*pair)});
   entry.previous = previous;
-  // Cache the previous value only for an event among the hub's recent changes. Those are the events that are not
-  // counted in `lent_bytes_`.
+  // Cache the previous value only if `event` is in the shared cache of recent changes, where other watchers will read
+  // it too. `lent_bytes_` counts the events that only watchers hold, so it tells the two cases apart.
   if (!entry.is_counted_in(lent_bytes_) && previous->is_counted_in(lent_bytes_)) keep_previous(previous);
   return previous;
 }

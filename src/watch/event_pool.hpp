@@ -37,15 +37,16 @@ class EventPool {
   // no such read.
   [[nodiscard]] static std::optional<kv::RecordId> uncached_previous_of(const kv::Store& store,
                                                                         const api::HeldEvent& event);
-  // Releases the oldest previous values that the pool holds, until at most `kept_bytes` remain.
+  // Shrinks the cache of values for the prev_kv field of watch events to at most `kept_bytes`, dropping the oldest
+  // first.
   void forget_previous(std::size_t kept_bytes = 0);
   // Ensures that no event that is now in memory is returned again. Call it when the store that the events came from is
   // discarded.
   void forget_events();
   [[nodiscard]] std::size_t previous_bytes() const { return previous_bytes_; }
 
-  // Returns the counter for the memory that is in use only because some watcher has not consumed it yet. It includes
-  // newly read events and the lists of events.
+  // Returns the counter for the memory that is in use only because some watcher has not consumed it yet. It covers the
+  // events that no cache holds, and each stream's vectors of event pointers.
   [[nodiscard]] base::SharedCount& lent_bytes() { return lent_bytes_; }
 
  private:

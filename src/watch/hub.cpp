@@ -9,8 +9,8 @@
 namespace whitewater::watch {
 namespace {
 
-// A revision may have the bytes of this many batches before it is treated as a LongRevision. The value is high enough
-// for the largest transaction.
+// The number of batch reads after which a single revision counts as too large to hold in memory, and is handled by a
+// LongRevision instead. The value is high enough for the largest transaction.
 constexpr int pieces_per_revision_max = 16;
 // The limit on the changes that a subscriber gets from one read while memory is short.
 constexpr std::size_t few_changes = 128;
@@ -63,13 +63,13 @@ void Hub::advance(const kv::Store& store) {
   try {
     piece = read_store(store, revision_ + 1, told_);
   } catch (const kv::StoreDamage&) {
-    // Do not let the exception escape, because the replica is in the middle of its own work.
+    // Do not let StoreDamage propagate, because the replica calls this function while it applies log entries. Each
+    // subscriber hits the same error when it reads these changes itself.
     piece.reset();
   }
   if (!piece || piece->is_long) {
-    // The hub cannot provide the next revision. Either an installed snapshot has skipped revisions that its history
-    // does not contain, or the revision is damaged or too large to keep. Notify all subscribers, which find out the
-    // cause when they read.
+    // The next revision cannot be added to the cache of recent changes. It is damaged or too large, or the member has
+    // installed a snapshot that lacks it. Notify all subscribers, which find out the cause when they read.
     const kv::Revision lost = revision_ + 1;
     if (piece) newest_long_ = piece->upto;
     forget_all(piece ? piece->upto : told_);

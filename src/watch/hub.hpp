@@ -25,14 +25,14 @@ namespace whitewater::watch {
 class Follower {
  public:
   virtual ~Follower() = default;
-  // Tells the subscriber to continue reading at `revision`. The hub calls it if that revision changes a key in a
-  // subscribed range, if it is too large to keep in memory, or if the changes from there on are no longer available. It
-  // is not called again for every later change.
+  // Tells the subscriber to continue reading at `revision`. This happens if that revision changes a key in a subscribed
+  // range, is too large to keep in memory, or is no longer available. The subscriber must not expect another call for
+  // every later change.
   virtual void on_change(kv::Revision revision) = 0;
 };
 
 struct HubOptions {
-  // The limit on the memory of the recent changes that the hub keeps for its subscribers.
+  // The memory limit for the cache of the store's recent changes, which all watch streams share.
   std::size_t recent_bytes_max = 32UL << 20;
   // The size of one batch of changes. It limits both how much is read at once and how much a client that does not read
   // can keep in memory.
@@ -73,8 +73,8 @@ class Hub {
 
   // Returns the revision up to which the subscribers have been notified of all changes.
   [[nodiscard]] kv::Revision revision() const { return revision_; }
-  // Brings the hub up to the store's revision, which the hub does not track while it has no subscribers. Call it before
-  // using revision() to decide where a new watch starts.
+  // Advances revision() to the store's current revision if there are no subscribers, because new revisions are not
+  // tracked during that time. Call it before using revision() to decide where a new watch starts.
   void catch_up(const kv::Store& store);
 
   // Returns the counters for the watch metrics. Each ClientWatches updates them.
@@ -88,9 +88,10 @@ class Hub {
     if (followers_.count() == 0) forget_all(revision_);
   }
 
-  // Returns a batch of changes that starts at revision `first`, which must not exceed revision(). If `has_room` is
-  // false, it returns only a few recent changes, or nullopt if that is not possible. Returns the error `compacted` if
-  // the revision is compacted. Throws kv::StoreDamage if the store is damaged.
+  // Returns a batch of changes that starts at revision `first`, which must not exceed revision(). `has_room` is false
+  // if memory is short. The result is then a single small revision from the cache of recent changes, or nullopt if
+  // `first` is not such a revision. Returns the error `compacted` if `first` is compacted. Throws kv::StoreDamage if
+  // the store is damaged.
   [[nodiscard]] std::variant<kv::ErrorCode, std::optional<Piece>> read(const kv::Store& store, kv::Revision first,
                                                                        bool has_room = true);
   // Returns the reader for a revision that is too large for one batch. All callers share one object for as long as any
@@ -98,7 +99,8 @@ class Hub {
   [[nodiscard]] std::shared_ptr<LongRevision> long_revision(kv::Revision revision);
 
   [[nodiscard]] EventPool& pool() { return pool_; }
-  // Returns the memory of the recent changes, including their cached previous values.
+  // Returns the bytes used by the cache of the store's recent changes, including the values cached for the prev_kv
+  // field of their events.
   [[nodiscard]] std::size_t recent_bytes() const { return recent_bytes_ + pool_.previous_bytes(); }
 
  private:
@@ -117,8 +119,8 @@ class Hub {
   bool has_store_ = true;
   kv::Revision told_ = 0;
   kv::Revision revision_ = 0;
-  // The newest revision that was too large for one batch. Remembering it saves each subscriber the read that would
-  // discover this.
+  // The newest revision that had too many changes to hold in memory. Without it, every watch stream would have to read
+  // that revision from the store just to find out that it is too large.
   kv::Revision newest_long_ = 0;
   // All changes from `recent_start_` to `revision_`, in order.
   std::deque<api::SharedEvent> recent_;

@@ -24,17 +24,20 @@ class LongRevision {
   LongRevision& operator=(const LongRevision&) = delete;
 
   [[nodiscard]] kv::Revision revision() const { return revision_; }
-  // Returns whether the revision has a slice with this index, counting from 0. A slice may be requested only after all
-  // earlier slices have been read or ruled out by may_hold().
+  // A revision that is too large for memory is read in chunks, called slices. Returns whether there is a slice with
+  // this index, counting from 0. A slice may be requested only after all earlier slices have been read or ruled out by
+  // may_hold().
   [[nodiscard]] bool has_slice(std::size_t slice) const { return slice < bounds_.size() || !is_scanned_; }
   [[nodiscard]] bool may_hold(std::size_t slice, const kv::KeyRange& range) const;
-  // Returns the events of a slice, or null if the revision has been compacted. The result is valid until the next call.
+  // Returns the events in chunk number `slice` of revision(), or null if that revision has been compacted. The result
+  // is valid until the next call.
   [[nodiscard]] const Events* read(const kv::Store& store, std::size_t slice);
 
  private:
   struct Bounds {
     kv::RecordId last;
-    // The lowest and the highest key of the slice, each truncated to a prefix of limited length.
+    // The lowest and the highest key in one chunk of a large revision's events, each truncated to a prefix of limited
+    // length.
     std::string lowest;
     std::string highest;
   };
@@ -51,7 +54,8 @@ class LongRevision {
   std::vector<Bounds> bounds_;
   std::size_t bounds_bytes_ = 0;
   bool is_scanned_ = false;
-  std::array<Cached, 2> cache_;  // The two slices that were read last, with the newer one first.
+  // The two chunks of the revision's events that read() returned last, with the newer one first.
+  std::array<Cached, 2> cache_;
 };
 
 }  // namespace whitewater::watch
