@@ -42,13 +42,14 @@ class Surveyor {
 
   LogImage& image_;
   Survey seen_;
-  // The pieces whose batch does not record the term of the preceding entry. Each pair holds an index into seen_.pieces
-  // and the position before that batch.
+  // The salvaged entry ranges whose `prev_term` is still unknown, because they start a batch and the preceding entry is
+  // in an earlier batch. Each pair holds the range's index in `seen_.pieces` and the log position just before its
+  // batch.
   std::vector<std::pair<std::size_t, ChainPoint>> unlinked_;
 };
 
-// Records all intact segment headers, and returns whether there are any. A header that was written to the wrong file is
-// used too, because its content is still true.
+// Records all intact segment headers, and returns whether there are any. If the disk has misdirected a header into
+// another segment's file, that header is recorded too, because it still describes its own segment correctly.
 bool Surveyor::read_headers() {
   std::vector<std::pair<Slot, SegmentHeader>> found;
   std::map<std::uint64_t, std::uint32_t> count_by_id;

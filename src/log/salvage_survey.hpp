@@ -61,18 +61,22 @@ struct Survey {
   std::uint64_t log_id = 0;
   // False if some intact data belongs to another log, has a newer format, or is inconsistent.
   bool is_understood = true;
-  // The intact segment headers, keyed by the position in the batch chain at which each segment begins.
+  // The intact segment headers. The key identifies the last batch that was written to the log before the segment began.
   std::multimap<ChainPoint, SegmentHeader> headers;
-  std::vector<SeenBatch> batches;         // The batches that were found, sorted by `point` and without duplicates.
-  std::map<std::uint64_t, SeenRun> runs;  // The runs of the process that wrote to the log, keyed by incarnation.
+  // Every batch in the segment files whose header is intact, without duplicates, sorted by sequence number and
+  // checksum.
+  std::vector<SeenBatch> batches;
+  // For each start of the member (incarnation), the range of `durable_upto` values in the log headers that it wrote.
+  std::map<std::uint64_t, SeenRun> runs;
   std::vector<SeenSlot> slots;
   std::vector<SalvagedPiece> pieces;
 
   [[nodiscard]] const SeenBatch* batch_at(ChainPoint point) const;
-  // Returns the header of the newest segment that begins at `point`, or nullptr if there is none.
+  // Returns the header of the newest segment that directly follows the batch identified by `point`, or nullptr if there
+  // is none.
   [[nodiscard]] const SegmentHeader* header_at(ChainPoint point) const;
-  // Returns the index and term of the log's last entry at `point`, or nullopt if the preceding batches do not reveal
-  // it.
+  // Returns the index and term of the log's last entry just after the batch identified by `point`. Returns nullopt if
+  // damaged or missing batches leave that unknown.
   [[nodiscard]] std::optional<TermRun> last_at(ChainPoint point) const;
 };
 

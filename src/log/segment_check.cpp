@@ -62,8 +62,8 @@ class SegmentWalk {
     const auto header = batch_at(begin);
     if (!header) {
       const bool is_unreadable = reader_.view(begin, block_bytes).empty();
-      // The damaged batch's length is unknown, so search for the next valid batch header. If this step stops before it
-      // finds one, the next step reports the rest as further damage.
+      // The damaged batch's length is unknown, so search for the next valid batch header. If this call's read budget
+      // runs out first, the next call reports the remaining bad blocks as separate damage.
       offset_ += block_bytes;
       while (offset_ < stop_ && !batch_at(offset_)) offset_ += block_bytes;
       return report(begin, is_unreadable ? "the device cannot read a batch" : "a batch is damaged or missing");

@@ -16,14 +16,15 @@
 namespace whitewater::log {
 
 struct SegmentDamage {
-  // The damaged bytes. If it is nullopt, the file must be replaced, but the log can still read all data through its
-  // open descriptor.
+  // The damaged byte range of the segment file. It is nullopt if the file must be recreated although no data is lost,
+  // for example because it was deleted while the log still has it open.
   std::optional<ByteRange> range;
   std::string sentence;  // A description of the damage and its location, without a full stop.
 };
 
 struct SegmentCheck {
-  // The offset at which the next step continues, after the checked bytes and after any damage.
+  // The offset in the segment file at which the next call of check_segment() must continue. It lies after any damage
+  // that this call found.
   std::uint32_t next_offset_bytes = 0;
   bool is_done = false;  // Whether the check of this segment is complete.
   std::uint64_t read_bytes = 0;

@@ -24,14 +24,15 @@ struct ZeroFill {
   std::uint32_t segment_bytes = 0;
   bool direct_io = true;
   std::uint64_t bytes_per_second = 0;  // The rate limit for writing the zeros. Zero means unlimited.
-  // If set, this callback is called between writes and cancels the fill by returning true.
+  // If set, make_segment() calls this between its writes of zeros, and abandons the new file if it returns true.
   const std::function<bool()>* should_stop = nullptr;
 };
 // Creates one zero-filled segment file and returns its open descriptor. On failure, it deletes the partial file and
 // returns the errno as an error code. It does not sync the directory.
 [[nodiscard]] base::Result<UniqueFd> make_segment(const ZeroFill& fill);
-// Deletes the log's last segment files, the slots in [first, end). The headers of the remaining files must no longer
-// include them in their slot_count. After a crash or an error, some of the files remain as free segments.
+// Deletes the log's last segment files, those numbered [first, end). The caller must first ensure that no remaining
+// segment header counts these files in its `slot_count`, or recovery would consider them lost. After a crash or an
+// error, some of the files remain as free segments.
 void remove_segments(const std::string& dir, Slot first, Slot end, const std::function<bool()>& should_stop);
 // Returns the name of the slot's segment file, without the directory.
 [[nodiscard]] std::string segment_name(Slot slot);

@@ -86,8 +86,8 @@ GrownSegment SegmentGrower::make(Request request) {
   grown.slot = request.slot;
   grown.error = make_log_directory(dir_);
   if (grown.error != 0) return grown;
-  // Replacing a file frees the old file's space afterwards, so a replacement may temporarily use space that is reserved
-  // for the store.
+  // A replacement for an existing segment file needs extra space only until the old file is freed. It may therefore use
+  // half of the free space that is reserved for the key-value store, which an additional segment may not.
   const VolumeSpace volume = volume_space(dir_);
   const bool has_room = request.replaces ? volume.free_bytes >= segment_bytes_ + volume.reserve_bytes / 2
                                          : volume.spare_bytes() >= segment_bytes_;

@@ -66,9 +66,9 @@ std::uint64_t announced_first_live(LogImage& image) {
   return first_live;
 }
 
-// Returns whether the recovered log provably needs nothing from the file `slot`. Recovery itself notices the loss of
-// any needed segment except the newest. So a file with unknown content is not needed, unless the log may have continued
-// in another segment.
+// Returns whether the damaged segment file `slot` provably held nothing that the recovered log needs. If the file had
+// held a segment from the start or the middle of the log, recovery would have failed. So a file with unknown content
+// matters only if it could have held a further segment after the recovered end.
 bool is_spare(LogImage& image, Slot slot, const RecoveredLog& log) {
   if (const auto header = header_of(image, slot)) {
     if (log.is_fresh || header->log_id != log.log_id) return false;

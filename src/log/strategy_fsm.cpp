@@ -62,8 +62,8 @@ std::optional<Strategy> StrategyFsm::on_window(base::Duration p50) {
   return std::nullopt;
 }
 
-// Resumes monitoring io_uring with a latency limit that is at least twice as high, so that threads are tried only a few
-// times however long the member runs.
+// Resumes monitoring io_uring after blocking threads did not prove faster. The latency that triggers the next try of
+// threads is at least doubled, so there are only a few tries however long the member runs.
 void StrategyFsm::watch_again() {
   state_ = State::watching;
   limit_ = 2 * std::max(limit_, uring_p50_);

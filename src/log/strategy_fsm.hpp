@@ -19,17 +19,17 @@ namespace whitewater::log {
 
 // io_uring counts as degraded if its median write latency exceeds the startup probe's median by this factor.
 inline constexpr std::int64_t degraded_factor = 3;
-// The minimum time over which write latency is measured. A briefly busy device must not change the strategy, for
-// example when members that start together fill their logs on one disk.
+// The minimum time over which write latency is measured before the log switches between io_uring and blocking threads.
+// A briefly busy disk must not cause a switch, for example when members that start together fill their logs on it.
 inline constexpr base::Duration degraded_window = base::seconds(1);
 inline constexpr std::size_t degraded_samples_min = 5;
 // The maximum number of samples in one measurement window. Further samples are ignored.
 inline constexpr std::size_t degraded_samples_max = 256;
-// The trial of the thread strategy is abandoned after this many writes that yield no latency sample. That happens under
-// a load of large or overlapping writes.
+// When io_uring is slow, the log tries blocking threads and measures their latency. It gives up and returns to io_uring
+// after this many writes that were too large, or overlapped with others, to be measured.
 inline constexpr std::size_t trial_other_writes_max = 64;
-// A median io_uring latency below this never triggers a trial of the thread strategy, whatever the startup probe
-// measured.
+// While io_uring's median write latency is below this, the log never tries blocking threads instead, however fast the
+// disk was at startup.
 inline constexpr base::Duration degraded_latency_min = base::microseconds(300);
 
 [[nodiscard]] base::Duration median(std::vector<base::Duration> samples);
@@ -43,22 +43,25 @@ inline constexpr base::Duration degraded_latency_min = base::microseconds(300);
 
 class StrategyFsm {
  public:
-  // Starts to monitor the latency of a log that writes through io_uring. If `probe_p50` is zero, any median above
-  // degraded_latency_min triggers a trial of the thread strategy.
+  // Starts to monitor the latency of a log that writes through io_uring. `probe_p50` is the median write latency
+  // measured at startup, which serves as the baseline. If it is zero, any median above `degraded_latency_min` counts as
+  // slow.
   void on_start(base::Duration probe_p50);
-  // Records the latency of a write that overlapped with no other write. Returns the strategy to switch to, if any.
+  // Records the latency of a log write that overlapped with no other write. Returns the write method (io_uring or
+  // threads) that the log must switch to, if any.
   [[nodiscard]] std::optional<Strategy> on_sample(base::Instant now, base::Duration latency);
-  // Records the completion of a write that is not usable as a latency sample. Returns the strategy to switch to, if
-  // any.
+  // Records a log write whose latency cannot be used, because it was large or overlapped with another write. Returns
+  // the write method (io_uring or threads) that the log must switch to, if any.
   [[nodiscard]] std::optional<Strategy> on_other_write();
   [[nodiscard]] bool is_settled() const { return state_ == State::settled; }
-  // These two functions return the median latency in the last measurement window of each strategy.
+  // These two functions return the most recently measured median write latency of io_uring and of blocking threads.
   [[nodiscard]] base::Duration uring_p50() const { return uring_p50_; }
   [[nodiscard]] base::Duration thread_p50() const { return thread_p50_; }
 
  private:
-  // After threads were faster in their trial, io_uring is measured once more (checking_uring), because the load that
-  // slowed it may have ended in the meantime.
+  // The log is `watching` io_uring's write latency until that becomes slow, and then measures blocking threads
+  // (`trying_threads`). If they are faster, it measures io_uring once more (`checking_uring`) before it settles on
+  // threads, because the load that slowed io_uring may have ended.
   enum class State : std::uint8_t { settled, watching, trying_threads, checking_uring };
   [[nodiscard]] std::optional<Strategy> on_window(base::Duration p50);
   void watch_again();
@@ -67,7 +70,8 @@ class StrategyFsm {
   base::Duration limit_{0};
   base::Instant window_start_;
   std::vector<base::Duration> window_;
-  // The number of writes in the trial of the threads that yielded no sample, minus one for each sample.
+  // While blocking threads are being tried, this counts how far the writes whose latency is unusable outnumber the
+  // measured ones.
   std::size_t other_writes_ = 0;
   base::Duration uring_p50_{0};
   base::Duration thread_p50_{0};

@@ -84,7 +84,8 @@ struct SegmentUse {
   Slot slot = 0;
   // The sequence number of the segment in the file, or zero if the file is free or released.
   std::uint64_t sequence = 0;
-  // The offset up to which the header and the batches are durable. It is zero if `sequence` is zero.
+  // The number of bytes at the start of the segment file that are written and synced. It is zero if the file holds no
+  // segment.
   std::uint32_t durable_bytes = 0;
   bool operator==(const SegmentUse&) const = default;
 };

@@ -21,12 +21,15 @@ std::string file_in(const std::string& data_dir, std::uint32_t number) {
   return folder_in(data_dir) + "/" + std::to_string(number);
 }
 
-// Returns the space that is set aside for one start of the member: 8 MiB, or less on a small volume.
+// Returns the disk space that is preallocated so that the member can start once on a full volume: 8 MiB, or less on a
+// small volume.
 std::uint64_t bytes_of_a_start(const VolumeSpace& volume) { return volume.reserve_bytes / 8; }
 
-// Creates the `reserve` directory. On btrfs it is created as a subvolume, so that snapshots of the data directory
-// exclude it; a snapshot would keep the files' space in use after they are deleted. A copy of such a snapshot has an
-// empty placeholder directory there, in which no file can be created, so any empty directory is removed first.
+// Creates the `reserve` directory, whose files are deleted to free space on a full volume. On btrfs it is a subvolume,
+// which snapshots exclude, because a snapshot would keep the deleted files' space in use.
+//
+// An empty `reserve` directory is removed first. In a data directory restored from a btrfs snapshot, it is a
+// placeholder in which no file can be created.
 void make_folder(const std::string& data_dir) {
   const std::string folder = folder_in(data_dir);
   (void)::rmdir(folder.c_str());

@@ -11,9 +11,9 @@
 namespace whitewater::log {
 
 // The free space of a volume, and the reserve that is kept free for the key-value store. On a full disk the store can
-// neither flush nor compact, so it frees no space and keeps everything in memory. A member therefore accepts no new
-// data from its own clients while less than the reserve is free. The log stops growing when only twice the reserve is
-// free.
+// neither flush nor compact, so it frees no space and keeps everything in memory. Two thresholds prevent that:
+// - When free space falls below twice the reserve, the Raft log stops growing.
+// - When it falls below the reserve, the member accepts no new data from its own clients.
 struct VolumeSpace {
   // The free space on the volume, or the maximum value if it is unknown.
   std::uint64_t free_bytes = std::numeric_limits<std::uint64_t>::max();
@@ -40,12 +40,15 @@ struct VolumeSpace {
 inline constexpr std::uint32_t reserved_starts = 4;
 
 struct ReleasedSpace {
-  // The number of bytes freed. It is 0 if the volume has enough space or no reserve file is left.
+  // The number of bytes that release_reserve() freed by deleting a preallocated file. It is 0 if the volume has enough
+  // space or no such file is left.
   std::uint64_t bytes = 0;
-  std::uint32_t starts_left = 0;  // The number of reserve files that remain, each good for one more start.
+  // How many more times the member can start on a full volume. Each such start deletes one preallocated file to make
+  // room.
+  std::uint32_t starts_left = 0;
 };
-// If the volume is full, deletes one of the reserve files to make room for this start. Blocks until the file is
-// deleted.
+// If the volume is full, deletes one of the preallocated files in `data_dir`/reserve, so that the member can write what
+// it needs to start. Blocks until the file is deleted.
 [[nodiscard]] ReleasedSpace release_reserve(const std::string& data_dir);
 // Creates the missing reserve files, provided that twice `reserve_bytes` stays free afterwards. Failures are ignored,
 // and the next start retries.
