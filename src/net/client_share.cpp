@@ -74,8 +74,8 @@ bool ClientShare::admits(const Connection& connection, Use use, std::size_t more
   if (total_bytes > bound / 16 * 15) return false;
   const Group& group = connection.group->second;
   if (group.bytes + more_bytes <= bound / 8) return true;
-  // Do not count the group's watches against its limit. Many clients may share an address, and the watches that one of
-  // them leaks must not lock the others out.
+  // Do not count watches against the memory limit that applies per address or certificate. Many clients may share an
+  // address, and the watches that one of them leaks must not lock the others out.
   const std::size_t of_watches = group.bytes_by_use[static_cast<std::size_t>(Use::watches)];
   const bool has_few_watches = use != Use::watches || connection.watch_bytes + more_bytes <= few_watches_bytes;
   return has_few_watches && group.bytes + more_bytes <= bound / 8 + of_watches && total_bytes <= bound / 32 * 29;
@@ -170,8 +170,8 @@ bool ClientShare::Part::try_hold(std::size_t bytes) {
 
 void ClientShare::Part::hold(std::size_t bytes) {
   if (!connection_ || bytes == bytes_) return;
-  // The unsigned difference wraps around when the part shrinks. Adding it to the counters below then wraps too, which
-  // subtracts the right amount.
+  // If `bytes` is less than `bytes_`, the unsigned difference wraps around. Adding it to the counters below then wraps
+  // too, which subtracts the right amount.
   const std::size_t more_bytes = bytes - bytes_;
   bytes_ = bytes;
   connection_->share.account_.held_bytes += more_bytes;

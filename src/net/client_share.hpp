@@ -1,12 +1,14 @@
 // ClientShare is the memory budget for all client connections, streams and watches. It accounts for the memory per
-// client, under one limit that changes with the free memory of the MemoryPool. A client can keep these objects for as
-// long as it likes, so the last part of the budget is reserved for clients that use little.
+// client, under one limit that changes with the free memory of the MemoryPool. A client can keep connections and
+// watches for as long as it likes, so one greedy client could lock all others out. As the budget fills, only clients
+// that use little may therefore still grow.
 //
-// Any thread may use the class, but only one thread at a time may use a given Part. A request takes no lock: only
-// creating the first Part of a connection and destroying the last one do.
+// Each connection, request or stream reserves its memory through a ClientShare::Part. Any thread may use the class, but
+// only one thread at a time may use a given Part. Only creating the first Part of a connection and destroying the last
+// one take a lock.
 //
-// Who gets more memory depends on how full the budget is. A group is all connections with the same certificate or, if
-// they have none, the same address.
+// The list shows who gets more memory, by the fraction of the budget that is in use. A group is all connections with
+// the same certificate or, if they have none, the same address.
 // - Up to 3/4, every client may grow.
 // - From 13/16 on, a client with many connections loses its idle ones, and a client with many streams gets no new ones
 //   (service::ClientMeter).
@@ -91,10 +93,12 @@ class ClientShare {
   // Returns the total memory of the small connections, which are those that hold at most 1/64 of the budget each. It
   // iterates over all connections.
   [[nodiscard]] std::size_t modest_bytes() const;
-  // Marks the largest connections to be closed until the remaining ones fit, and returns how many are marked. This is
-  // needed when the key index has grown and reclaimed memory that connections had borrowed.
+  // Marks the largest connections to be closed until the remaining ones fit into the available memory, and returns how
+  // many are marked. Connections may borrow memory that the store's key index does not use yet, so they can be over
+  // their limit after the index has grown.
   std::size_t dismiss_overdraft(base::Instant now);
-  // Returns true if the budget is so full that even a client from a new address may be refused a connection.
+  // Returns true if the clients' memory budget is so full that even a client that holds no memory yet may be refused a
+  // connection.
   [[nodiscard]] bool is_exhausted() const;
   // Returns a description of the client (a certificate or an address) that holds the most memory, and of what it uses
   // the memory for. Returns an empty string if there is no client.
@@ -115,7 +119,8 @@ class ClientShare {
   // The memory usage of one client: all connections with the same certificate, or all connections without a certificate
   // from the same address.
   struct Group {
-    // The client's address and common name, taken from the group's newest connection.
+    // The client's address and its certificate's common name, for messages to the operator. They are taken from its
+    // newest connection.
     std::string name;
     base::SharedCount connections;
     base::SharedCount bytes;
@@ -134,7 +139,7 @@ class ClientShare {
   }
 
   MemoryPool::Account account_;
-  // Protects the fields below, except for their byte counters.
+  // Protects the fields below. The SharedCount byte counters inside each Group and Connection are updated without it.
   mutable std::mutex mutex_;
   Groups groups_;
   std::unordered_map<const Origin*, std::weak_ptr<Connection>> connections_;

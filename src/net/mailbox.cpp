@@ -14,7 +14,8 @@ constexpr base::Duration gathering_time_max = base::milliseconds(1);
 // submit operations and the next may only collect their completions, so new requests appear in the third.
 constexpr std::size_t quiet_turns_max = 3;
 constexpr std::size_t line_bytes = 64;
-// How much of each message's object is prefetched. This is about the size of one request's state.
+// How many bytes the receiving thread prefetches of the object that a message points to (`Message::subject`). This is
+// about the size of one request's state.
 constexpr std::size_t subject_bytes = 1024;
 
 }  // namespace

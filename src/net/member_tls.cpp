@@ -35,14 +35,17 @@ std::vector<std::string_view> secrets_in(std::string_view text) {
 }
 
 struct MemberCredentials {
-  // The key and certificate derived from each shared secret, by the secret's ALPN protocol name.
+  // The key and certificate derived from each shared secret. The map's key is a name that is also derived from the
+  // secret. Members offer these names as ALPN protocols to find a secret that both have.
   std::map<std::string, Credential> of_secrets;
   // This member's certificate from a CA, or null if it has none.
   Certificate certificate;
-  // The context that holds a separate certificate for outgoing connections, or null if there is no such certificate.
+  // The TLS context with the certificate for outgoing peer connections (peer_client_cert_file). It is null if this
+  // member uses one certificate in both directions.
   SharedContext dialling;
   MemberNames names;
-  // The protocol names of all credentials, in ALPN's wire format.
+  // The ALPN protocol list that this member offers, in wire format. Members use ALPN to agree on how to authenticate,
+  // so it has one name for each shared secret, and one for a certificate from a CA.
   std::string protocols;
 
   void offer(const std::string& protocol) { protocols.append(1, static_cast<char>(protocol.size())).append(protocol); }
@@ -86,9 +89,9 @@ struct MemberCredentials {
   bool is_of_a_member(X509* other, bool is_dialler, X509_STORE_CTX* chain) const {
     if (X509_cmp(other, certificate.get()) == 0 || X509_cmp(other, dial_certificate()) == 0) return true;
     if (std::ranges::count(names.allowed_common_names, common_name_of(other)) > 0) return true;
-    // Require a certificate that is valid for servers. A client that runs on a member's machine may have that host name
-    // in its certificate, so only the extended key usage distinguishes it from a member. The check is skipped if
-    // members themselves dial with client-only certificates.
+    // Require that the peer's certificate is valid for TLS servers. An ordinary client on a member's machine may have a
+    // certificate for the same host name as the member, so only the extended key usage tells them apart. The check is
+    // skipped if members themselves dial with client-only certificates.
     const bool dials_as_client = dialling && !is_for_servers(dial_certificate());
     if (!is_for_servers(other) && !dials_as_client) {
       X509_STORE_CTX_set_error(chain, X509_V_ERR_INVALID_PURPOSE);

@@ -15,11 +15,13 @@ namespace whitewater::net {
 
 struct ShareTerms {
   std::size_t guaranteed_bytes = 0;
-  // How many eighths of the pool memory that other shares have not borrowed this share may borrow.
+  // The fraction, in eighths, that this memory budget may borrow from the shared MemoryPool. It applies to what the
+  // other budgets have left there.
   std::size_t pool_eighths = 0;
   std::size_t bytes_max = std::numeric_limits<std::size_t>::max();
 
-  // Returns the share's memory limit when the other shares have left `left_bytes` in the pool.
+  // Returns this memory budget's limit: its guaranteed size plus what it may borrow of `left_bytes`, which is the spare
+  // memory that other budgets have not borrowed.
   [[nodiscard]] constexpr std::size_t limit(std::size_t left_bytes) const {
     return std::min(guaranteed_bytes + left_bytes / 8 * pool_eighths, bytes_max);
   }
@@ -41,7 +43,8 @@ class MemoryPool {
     Account& operator=(const Account&) = delete;
 
     [[nodiscard]] std::size_t guaranteed_bytes() const { return terms_.guaranteed_bytes; }
-    // Returns the account's current limit, which can be lower than what it already holds.
+    // Returns how much memory this budget may hold now. The limit falls when other budgets borrow from the shared pool,
+    // so it can be lower than `held_bytes`.
     [[nodiscard]] std::size_t bytes_max() const { return terms_.limit(pool_ != nullptr ? pool_->left_for(this) : 0); }
     // Returns by how much the account's borrowed memory exceeds the size of the entire pool. This happens when the pool
     // shrinks after the memory was borrowed.

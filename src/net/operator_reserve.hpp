@@ -1,14 +1,15 @@
 // OperatorReserve admits a few HTTP/2 connections beyond the client limits, so that an operator can still make recovery
-// calls (such as Compact or Defragment) on a full member. A gRPC client sends no call before the server has accepted
-// its connection, so etcdctl at first looks like any other client. Each connection is therefore admitted on trial. A
-// remote address that has spent its trials on other calls must wait for its next trial.
+// calls (such as Compact or Defragment) on a member that accepts no more clients. A gRPC client sends no call before
+// the server has accepted its connection, so etcdctl at first looks like any other client. The server therefore accepts
+// a connection provisionally, and closes it if it makes any other call or stays idle. Such useless connections are
+// rate-limited for each remote address.
 //
-// That rule cannot apply to local clients, because the operator and kube-apiserver share an address. Instead, each
-// trial that a local client wastes makes the next local connection fail. That is usually the same client's reconnect,
-// so the client backs off and leaves the reserved slots free.
+// A limit by address cannot work for local clients, because the operator and kube-apiserver share an address. Instead,
+// each useless local connection makes the next local connection fail. That is usually the same client's reconnect, so
+// the client backs off and leaves the extra slots free.
 //
-// The class does no I/O, and the caller passes in the time. Any thread may use it, but only one thread at a time may
-// use a given Place.
+// The class does no I/O, and the caller passes in the time. Any thread may use it. Each admitted connection holds a
+// Place, which only one thread at a time may use.
 #pragma once
 
 #include <array>
@@ -25,13 +26,13 @@ namespace whitewater::net {
 class OperatorReserve {
  public:
   static constexpr std::size_t places_max = 64;
-  // The maximum number of reserved connection slots that remote clients may use. The remaining slots are kept for local
-  // clients, which include `kubectl exec` and `kubectl port-forward`.
+  // How many of the `places_max` extra connections for an operator's recovery calls may come from remote clients. The
+  // rest are kept for local clients, which include `kubectl exec` and `kubectl port-forward`.
   static constexpr std::size_t remote_places_max = 24;
   static constexpr int trials_max = 5;
   static constexpr base::Duration trial_interval = base::seconds(60);
-  // An idle connection loses its reserved slot after `idle_time_max`. A local connection that has not made any call yet
-  // loses it after the shorter `local_trial_time`.
+  // A connection that was admitted beyond the client limit is closed once it has been idle for `idle_time_max`. A local
+  // connection that has not made any call yet is closed after the shorter `local_trial_time`.
   static constexpr base::Duration idle_time_max = base::seconds(1);
   static constexpr base::Duration local_trial_time = base::milliseconds(250);
   // The time within which a client is expected to reconnect after the server has closed its connection.
@@ -46,8 +47,9 @@ class OperatorReserve {
     Place(const Place&) = delete;
     Place& operator=(const Place&) = delete;
 
-    // Returns true if the gRPC method `path` is one of the operator's recovery calls and may use this reserved slot. If
-    // it returns false, the caller must reject the call and close the connection.
+    // Returns true if the gRPC method `path` is an operator's recovery call, such as Compact. Only those are allowed on
+    // this connection, because it was admitted beyond the client limit. If it returns false, the caller must reject the
+    // call and close the connection.
     [[nodiscard]] bool admits(std::string_view path, base::Instant now);
     // Returns true if the connection, which has had no call since `idle_since`, has been idle for too long and must be
     // closed.
@@ -57,7 +59,8 @@ class OperatorReserve {
     void on_wasted(base::Instant now);
 
     OperatorReserve& reserve_;
-    // The rate limit entry of the client's address in the reserve, or null for a local client.
+    // Points to the element of `OperatorReserve::paid_until_` that rate-limits connections from this client's address.
+    // It is null for a local client, which has no rate limit.
     base::Instant* paid_until_;
     bool has_cured_ = false;
     bool has_strayed_ = false;
@@ -65,8 +68,8 @@ class OperatorReserve {
 
   explicit OperatorReserve(IsCure is_cure) : is_cure_(std::move(is_cure)) {}
 
-  // Takes a reserved connection slot for a client. Returns null if none is available for this address. The reserve must
-  // outlive the returned Place.
+  // Takes one of the connection slots that are kept beyond the client limit for an operator's recovery calls. Returns
+  // null if none is available for this address. This object must outlive the returned Place.
   [[nodiscard]] std::unique_ptr<Place> take(std::string_view address, bool is_local, base::Instant now);
 
  private:
@@ -77,8 +80,9 @@ class OperatorReserve {
   // The number of further local connections to refuse until `local_refusals_end_`.
   std::size_t local_refusals_ = 0;
   base::Instant local_refusals_end_;
-  // The rate limit of remote clients, indexed by a hash of the address. Each trial connection advances the entry by
-  // `trial_interval`, and an address is refused while its entry is too far in the future.
+  // Rate-limits the connections of remote clients, with one timestamp for each hash of an address. Each admitted
+  // connection moves the timestamp `trial_interval` into the future. A connection is refused if that would put it more
+  // than `trials_max` intervals ahead of now.
   std::array<base::Instant, 4096> paid_until_{};
 };
 

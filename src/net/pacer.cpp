@@ -6,8 +6,8 @@
 namespace whitewater::net {
 namespace {
 
-// The time for which paced coroutines may run in one event loop iteration. Each step of another client's request may be
-// delayed by this much.
+// The total time for which a Pacer runs its queued coroutines in one event loop iteration. Each step of an unrelated
+// request on the same thread may be delayed by this much.
 constexpr base::Duration paced_time_per_turn = base::milliseconds(1);
 constexpr base::Duration paced_time_per_flow = base::microseconds(200);
 

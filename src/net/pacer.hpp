@@ -15,14 +15,15 @@ class Pacer {
  public:
   explicit Pacer(Executor executor);
 
-  // A Signal works like an Event, except that wait() always suspends and the pacer decides when the notified coroutine
-  // resumes.
+  // A Signal works like an Event, except that wait() always suspends, and a notified coroutine does not resume at once.
+  // It joins the queue of its Pacer, which runs queued coroutines for only a limited time in each event loop iteration.
   class Signal : public base::FairQueue::Item {
    public:
     // `pacer` must outlive the signal.
     explicit Signal(Pacer& pacer, base::Flow flow = {});
     void notify();
-    // Waits until the signal is notified and the pacer resumes the caller. The result must be awaited immediately.
+    // Waits until notify() has been called and the event loop has time left for this coroutine. The result must be
+    // awaited immediately.
     Awaitable<void> wait();
 
    private:

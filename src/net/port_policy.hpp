@@ -39,7 +39,8 @@ enum class Page : std::uint8_t {
   other,
   monitoring,
   version,
-  // This member's own row of the member status table, as long as the cluster allows members to connect without TLS.
+  // The request asks only for this member's row of the member status table, and the cluster allows members to connect
+  // without TLS. Such a request needs no TLS either.
   open_row,
   // A resource for other members: the member status table, or the request that allows or forbids plain text between
   // members.
@@ -57,7 +58,8 @@ struct Arrival {
 enum class Admission : std::uint8_t {
   peer,
   client,
-  // The connection stays open, but the policy checks every request on it separately.
+  // The connection is served and stays open, but each HTTP request on it is checked separately against the listen
+  // address's PortPolicy.
   each_request,
   one_request,
   needs_tls,

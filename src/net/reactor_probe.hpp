@@ -26,7 +26,7 @@ enum class UringCause {
   burst,
   // The ring does not fit within RLIMIT_MEMLOCK, which all processes of a user share.
   memlock,
-  // The probe failed with any other errno.
+  // The test of io_uring failed with an errno that points to none of the known causes.
   other,
 };
 

@@ -203,8 +203,9 @@ Awaitable<void> Reception::receive(Stream stream, std::optional<Head> known, Por
   std::optional<Head> head = co_await open(&stream, std::move(known), policy);
   if (!head) co_return;
   if (!stream.is_encrypted()) stream.note_origin(false, policy.api == ClientApi::grpc);
-  // This port does not offer the TLS that was requested, so send the plain-text refusal, even if the port otherwise
-  // forbids plain text. From that response a dialling member learns that this member has no TLS credentials yet.
+  // The remote end started a kind of TLS that this port does not offer. serve_client() answers with an unencrypted HTTP
+  // error, even on a port that requires TLS. From that error a dialling member learns that this member has no TLS
+  // credentials yet.
   if (head->protocol == Protocol::tls) co_return co_await serve_client(std::move(stream), std::move(*head));
   const Arrival arrival = arrival_of(stream, *head);
   const Admission admission = admit(policy, arrival);
@@ -256,9 +257,9 @@ base::SharedCount* Reception::room_beyond_limit(const Head& head, const PortPoli
   return count != nullptr && *count < options_.probe_connections_max ? count : nullptr;
 }
 
-// Handles a connection that exceeds the client limit or that the policy does not admit fully. The function either
-// serves only the permitted requests or refuses the connection, with the reason in an HTTP error if the client speaks
-// HTTP/1.
+// Handles a connection that cannot be served as an ordinary client, because the client limit is reached or the port's
+// policy restricts it. A connection that is allowed certain requests, such as a health probe, is served only those. Any
+// other is refused, with the reason in an HTTP error if it speaks HTTP/1.
 Awaitable<void> Reception::serve_restricted(Stream stream, Head head, Admission admission, PortPolicy policy,
                                             bool is_full) {
   const RequestLine line = request_line_of(head.bytes);

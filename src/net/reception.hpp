@@ -41,9 +41,9 @@ struct ListenerOptions {
   // considered dead.
   std::function<bool(std::string_view method, std::string_view target)> is_probe;
   std::size_t probe_connections_max = 16;
-  // Returns true if a request is one that an operator needs to recover a full member, such as Compact or Defragment.
-  // These requests are also served beyond the client limit, on another `probe_connections_max` connections of their
-  // own.
+  // Returns true if a request is one that an operator needs to relieve an overloaded member, such as Compact or
+  // Defragment. Such requests are served even when `client_connections_max` is reached, on up to
+  // `probe_connections_max` extra connections of their own.
   std::function<bool(std::string_view method, std::string_view target)> is_cure;
   // The extra connection slots for an operator's recovery calls over HTTP/2. The reserve must outlive the connections.
   OperatorReserve* reserve = nullptr;
@@ -91,9 +91,11 @@ struct ListenerCounters {
   base::SharedCount client_connections_max;
   // The current number of peer connections.
   base::SharedCount peer_connections;
-  // The current number of connections that serve health probes beyond the client limit.
+  // The current number of extra connections that were admitted for health probes although the client connection limit
+  // was reached.
   base::SharedCount probe_connections;
-  // The current number of connections that serve an operator's recovery requests beyond the client limit.
+  // The current number of extra connections that were admitted although the client connection limit was reached,
+  // because they carry an operator's request such as Compact or Defragment.
   base::SharedCount cure_connections;
 };
 

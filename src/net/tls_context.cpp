@@ -29,8 +29,8 @@ struct ContextOwner {
   }
 };
 
-// The deleter of a SharedContext. It holds one thread's list of open connections, and keeps alive the context data that
-// all threads share.
+// The per-thread state of a SharedContext, stored as the shared_ptr's deleter so that std::get_deleter() can find it.
+// It lists the thread's open TLS connections. Through `owner` it also keeps alive the SSL_CTX, which all threads share.
 struct ThreadsPart {
   void operator()(SSL_CTX* /*context*/) { owner.reset(); }
 

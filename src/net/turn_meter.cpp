@@ -11,8 +11,8 @@ namespace {
 
 constexpr base::Duration meter_interval = base::milliseconds(10);
 constexpr base::Duration idle_interval = base::milliseconds(100);
-// If a sample finds at least this much CPU time, the meter samples again after the very next event loop iteration. That
-// keeps consecutive long iterations from being counted as one.
+// If the thread has used at least this much CPU time since the last measurement, TurnMeter measures again after the
+// very next event loop iteration instead of sleeping. That keeps consecutive long iterations from being counted as one.
 constexpr base::Duration busy_time_min = base::milliseconds(1);
 
 }  // namespace
@@ -41,7 +41,9 @@ Awaitable<void> TurnMeter::run() {
     turn = thread_cpu_time() - before;
     const base::Instant ended = now();
     if (turn >= busy_time_min && 2 * turn >= ended - began) busy_at = ended;
-    // A long sleep may span many event loop iterations. The delay of this wake-up shows how long the last of them took.
+    // After the long sleep of an idle thread, `turn` may be the sum of many short event loop iterations. A long
+    // iteration that was running when the timer expired would have delayed this wake-up, so the delay is used to cap
+    // `turn`.
     const base::Duration delay = std::max(ended - began - pause, base::Duration(0));
     longest_ = std::max(longest_, is_idle ? std::min(turn, meter_interval + delay) : turn);
   }

@@ -15,7 +15,8 @@ namespace whitewater::net {
 
 class TurnMeter {
  public:
-  // Samples the event loop until the coroutine is cancelled.
+  // Keeps measuring the CPU time of the event loop's iterations and updates longest(), until the coroutine is
+  // cancelled.
   Awaitable<void> run();
   [[nodiscard]] base::Duration longest() const { return longest_; }
 

@@ -16,7 +16,8 @@ class FrameBuffer {
  public:
   // Returns the allocator to pass to the nghttp2 session. The session must not outlive this object.
   [[nodiscard]] nghttp2_mem allocator();
-  // Records how much of the buffer a frame has used. Call it with each result of nghttp2_session_mem_send().
+  // Records how much of nghttp2's buffer for outgoing frames `frame` has used. Call it with each result of
+  // nghttp2_session_mem_send().
   void on_frame(const std::uint8_t* frame, std::size_t size);
   // Returns the buffer's pages to the operating system. Call it only after nghttp2_session_mem_send() has returned no
   // data, because only then does the buffer hold no frame.
@@ -30,7 +31,8 @@ class FrameBuffer {
 
   std::uint8_t* block_ = nullptr;
   std::size_t block_bytes_ = 0;
-  // True once nghttp2 has returned a frame from `block_`, which proves that the block is its frame buffer.
+  // True once nghttp2 has returned an outgoing frame that lies inside `block_`. Until then, `block_` could be some
+  // other allocation of nghttp2, so its pages must not be discarded.
   bool is_confirmed_ = false;
   // The length of the part of `block_` that frames have used since the last release().
   std::size_t used_bytes_ = 0;

@@ -176,8 +176,8 @@ void Http2Stream::end(std::span<const Http2Field> trailers) {
 }
 
 void Http2Stream::cancel_handler() {
-  // Destroy a task in a later event loop iteration, as happens with a cancelled coroutine, so that the caller can keep
-  // using this stream.
+  // A callback-based handler (`task_`) is cancelled by destroying it, which also finishes this stream. continue_task()
+  // defers that to a later event loop iteration, so that the caller can keep using the stream.
   if (task_) return continue_task({});
   if (handler_ != nullptr) handler_->emit(asio::cancellation_type::terminal);
 }

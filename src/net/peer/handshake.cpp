@@ -49,8 +49,8 @@ Refused refuse_run(const Hello& hello, const LocalIdentity& self, const KnownRun
   const bool is_copy = verdict == RunVerdict::copied;
   const std::string text = is_copy ? "another process with the dialling member's identity is alive"
                                    : "another process with the dialling member's identity is connected";
-  // Protocol version 1 knows neither `copied` nor `undecided`. Send `overloaded` instead, after which such a dialler
-  // retries.
+  // A dialler with protocol version 1 understands neither `copied` nor `undecided`. Send it `overloaded` instead, which
+  // makes it retry.
   if (!knows_copies(hello)) return refuse(RefusalReason::overloaded, self, text);
   return refuse(is_copy ? RefusalReason::copied : RefusalReason::undecided, self, text);
 }
@@ -136,8 +136,8 @@ AcceptDecision decide_hello(const Hello& hello, const LocalIdentity& self, const
                       " on, and the dialler speaks versions up to " + std::to_string(hello.version_max) +
                       ": start it with the version of whitewater that the other members run");
   }
-  // This check comes before the receiver check. A dialler with this member's own id must learn about that, even if it
-  // wanted to reach a different member.
+  // Check for a duplicate member id before checking `hello.receiver`. A dialler with this member's own id must be told
+  // about the duplicate, even if it meant to reach a different member.
   if (hello.sender == self.node) return refuse_own_id(hello, self);
   if (!hello.receiver.is_zero() && hello.receiver != self.node) {
     return refuse(RefusalReason::wrong_receiver, self,

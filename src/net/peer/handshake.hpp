@@ -28,13 +28,14 @@ namespace whitewater::net {
 // require are listed in base/features.hpp and rpc/kinds.hpp.
 inline constexpr std::uint16_t protocol_version_min = 1;
 inline constexpr std::uint16_t protocol_version_max = 15;
-// From this protocol version on, heartbeats report which entries each member has acknowledged. A process that runs on a
-// copy of a member's disk is also told that it is a copy.
+// From this protocol version on, heartbeats report which entries each member has acknowledged. The version also adds
+// the handshake refusals `undecided` and `copied`, for two processes that claim to be the same member.
 inline constexpr std::uint16_t protocol_version_testimony = 2;
 // From this protocol version on, members can use TLS between each other.
 inline constexpr std::uint16_t protocol_version_tls = 3;
-// From this protocol version on, an append can state up to which index the leader's log is durable (a "promise"). A
-// follower that forms a majority with the leader commits those entries once they are on its own disk.
+// From this protocol version on, an append can state up to which index the leader has synced its log (a "promise"). If
+// the leader and one follower are a majority, as with three voters, the follower can commit up to that index as soon as
+// it has synced the entries too.
 inline constexpr std::uint16_t protocol_version_promises = 6;
 // From this protocol version on, a member reports its last log entry in the handshake, and its Raft responses carry a
 // core::MemberStatus.
@@ -131,15 +132,18 @@ enum class RefusalReason : std::uint8_t {
   // The receiver has too many peer connections.
   overloaded = 8,
   // The next two reasons are sent only to diallers that support protocol version 2.
-  undecided = 9,  // Another process with the dialler's identity may still be alive.
-  copied = 10,    // Another process with that identity is alive, so the dialler runs on a copy of its disk.
+  // Another process is connected with the dialler's member id, and it is not yet known whether it is alive. The dialler
+  // should retry.
+  undecided = 9,
+  // A live process already has the dialler's member id, so the dialler must be running on a copy of that member's disk.
+  copied = 10,
   // The next reason is sent only to diallers that support protocol version 3.
   plain_text = 11,  // The cluster requires TLS between members, and the dialler used none.
 };
 
 struct Refusal {
   RefusalReason reason = RefusalReason::malformed;
-  // The cluster of the refusing member.
+  // The cluster id of the member that refuses the peer connection.
   base::ClusterId cluster;
   base::NodeId node;
   // For `stale_incarnation`, the dialler's newest known incarnation. For other reasons, the refusing member's own
@@ -179,8 +183,8 @@ struct PeerInfo {
   bool takes_part = false;
   // The peer's Raft state, and what it knows about this member's log.
   core::Testimony testimony{};
-  // The highest start count (incarnation) that the peer has seen from earlier processes of this member. It is set only
-  // if the peer is the acceptor.
+  // The highest start count (incarnation) that the peer has seen from earlier processes of this member. Only the reply
+  // to a Hello carries it, so it is set only on connections that this member has dialled.
   base::Incarnation known_incarnation{};
   Closure closure{};
   // True if the connection uses TLS, which means that the peer has proved that it is a member.
@@ -216,8 +220,8 @@ struct Accepted {
 };
 struct Refused {
   Refusal refusal;
-  // True if this process has found out that it runs on a copy of the dialler's disk. That is the case if the dialler
-  // has the same member id and already participates in the cluster, while this process does not yet.
+  // True if the dialler has this process's own member id and already participates in the cluster, while this process is
+  // still starting. The dialler is then the real member, and this process runs on a copy of its disk.
   bool is_own_original = false;
   // The unverified identity that the dialler claimed. It is empty if the dialler's Hello could not be decoded.
   PeerInfo dialler = {};
@@ -228,7 +232,8 @@ using AcceptDecision = std::variant<Accepted, Refused>;
 using LastHeard = std::function<std::optional<base::Instant>(base::NodeId member, base::RunId run)>;
 struct KnownRuns {
   base::Instant now;
-  // The table that records which process is currently accepted for each member of this cluster.
+  // Records, for each member of this cluster, which process this member accepts peer connections from. A second process
+  // with the same member id is checked against it.
   RunTable& table;
   const LastHeard& last_heard;
 };

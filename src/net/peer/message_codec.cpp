@@ -85,8 +85,8 @@ std::uint8_t flags(bool first, bool second = false) {
   return static_cast<std::uint8_t>((first ? 1U : 0U) | (second ? 2U : 0U));
 }
 
-// Returns true if the message's status must be encoded. A default status is omitted, so a sender can leave the field
-// out for an older protocol version by resetting it.
+// Returns true if `message.status` must be encoded. A default status is left out of the encoding. For an older peer
+// that does not know the field, the sender therefore only has to clear `message.status`.
 bool has_status(const core::Message& message) {
   return message.status != core::MemberStatus{} && core::carries_status(message.body);
 }

@@ -40,8 +40,8 @@ RunVerdict RunTable::judge_known(Runs& runs, base::Instant now, const RunClaim& 
                                  std::optional<base::Instant> heard) {
   if (claim.run == runs.current) return RunVerdict::accepted;
   if (claim.run == runs.previous && now < runs.previous_until) {
-    // The original process has reconnected in time. The process that was accepted in the meantime is a copy, and is
-    // refused as one when it dials again.
+    // The member's original process has reconnected within `run_return_time`, so it gets its member id back. The
+    // process that took the id in the meantime must run on a copy of the disk, and is refused when it dials again.
     runs.current = std::exchange(runs.previous, {});
     runs.takes_part = true;
     runs.earlier = std::max(runs.earlier, std::exchange(runs.incarnation, {}));
@@ -57,7 +57,8 @@ RunVerdict RunTable::judge_known(Runs& runs, base::Instant now, const RunClaim& 
       runs.heard_at = now;
       runs.heard_again.reset();
     }
-    // Use `heard` only if it has advanced. It can move backwards when one of the process's two connections closes.
+    // `heard` is when data last arrived on any open connection of the member's current process. It can move backwards
+    // when one of those connections closes, so use it only if it has advanced.
     if (*heard > runs.heard) {
       runs.heard = *heard;
       runs.heard_at = now;
@@ -72,9 +73,10 @@ RunVerdict RunTable::judge_known(Runs& runs, base::Instant now, const RunClaim& 
 }
 
 void RunTable::take_over(Runs& runs, base::Instant now, base::RunId run) {
-  // Remember the replaced process only if it participated in the cluster. Otherwise two processes that start at the
-  // same time could each force the other to exit. Copies that restart repeatedly could also displace the original from
-  // `previous`, so that it could no longer come back.
+  // Remember the outgoing process only if it participated in the cluster, because a remembered process that redials
+  // late is told to exit. Two processes that start together with one member id could otherwise make each other exit.
+  // Also, a process that keeps restarting on a copied disk would push the real member out of `previous`, and so prevent
+  // its return.
   if (runs.takes_part) {
     if (!runs.previous.is_zero()) runs.past.push_back(runs.previous);
     if (runs.past.size() > past_runs_max) runs.past.erase(runs.past.begin());

@@ -62,14 +62,15 @@ class SnapshotReceiveFsm {
 
 // The decision on a new snapshot offer. A member receives only one snapshot at a time.
 enum class OfferVerdict {
-  take,      // No other transfer is running, so start this one.
-  displace,  // Abort the running transfer, wait until it has stopped, and then start this one.
-  busy,      // Refuse the offer and continue the running transfer.
+  take,  // No other snapshot is being received, so accept the offered one.
+  // Abort the snapshot transfer in progress, wait until it has stopped, and then accept the offered snapshot.
+  displace,
+  busy,  // Refuse the offered snapshot, and continue to receive the one in progress.
 };
 struct RunningTransfer {
-  // The term in which the transfer's sender is the leader.
+  // The term of the leader that is sending the snapshot.
   base::Term term;
-  // True if the transfer's connection has closed but its handler has not returned yet.
+  // True if the connection that carried the snapshot has closed, but its handler has not returned yet.
   bool is_ended = false;
 };
 [[nodiscard]] OfferVerdict decide_offer(const std::optional<RunningTransfer>& running, base::Term offered);
