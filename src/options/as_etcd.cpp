@@ -100,7 +100,8 @@ std::string in_etcd_terms(std::string_view text) {
       continue;
     }
     out.append(etcd_name_of(*row)).append(word.substr(name.size()));
-    // Drop the environment variable that follows a flag in parentheses, as in "--advertise (WHITEWATER_ADVERTISE)".
+    // A message may add an option's environment variable in parentheses, as in "--advertise (WHITEWATER_ADVERTISE)".
+    // Leave that out of the translated message.
     const std::string variable = " (" + std::string(row->environment) + ")";
     if (text.starts_with(variable)) text.remove_prefix(variable.size());
   }

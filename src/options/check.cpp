@@ -225,8 +225,8 @@ void check_times(const LoadedOptions& loaded, std::vector<std::string>& errors) 
   const Options& options = loaded.options;
   // A follower must be able to miss one heartbeat without starting an election.
   if (options.heartbeat_interval_ms * 2 >= options.election_timeout_ms) {
-    // A derived election timeout can be too short only because request_timeout_ms caps it, so the error then blames
-    // that option.
+    // Name the option that the operator can fix. If election_timeout_ms was not set, it was computed to fit the
+    // heartbeat interval, and only a low request_timeout_ms can have capped it.
     const std::string limit = is_given(loaded, "election_timeout_ms") ? "election_timeout_ms" : "request_timeout_ms";
     errors.push_back("heartbeat_interval_ms: " + std::to_string(options.heartbeat_interval_ms) +
                      " must be less than half of " + limit + " (" + std::to_string(options.election_timeout_ms) + ")");

@@ -18,8 +18,8 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   MemoryBudget budget;
   budget.recent_changes_bytes = part(64, 32 * mib);
   budget.watch_response_bytes = std::min(memory / 32 * 3, 64 * mib);
-  // Requests and responses arrive in bursts and are copied in transit, so they may borrow less from the pool than
-  // connections may.
+  // Requests and responses may borrow only half of the spare memory, and connections seven eighths. The former need the
+  // larger safety margin, because they arrive in bursts and take extra memory while they are copied.
   budget.bodies = {.guaranteed_bytes = part(32, 256 * mib), .pool_eighths = 4, .bytes_max = 1024 * mib};
   budget.answers = {.guaranteed_bytes = memory / 16, .pool_eighths = 4};
   budget.connections = {.guaranteed_bytes = memory / 16, .pool_eighths = 7};
@@ -34,7 +34,8 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   budget.overlay_bytes = part(64, 64 * mib);
   budget.write_buffer_bytes = part(128, 8 * mib);
   budget.write_buffers = 6;
-  // A member with much memory does not need a full eighth as its reserve, so the surplus goes to the store's cache.
+  // From 1 GiB on, an eighth of the memory is set aside for the overhead of the process and the allocator. That is more
+  // than they need, so up to half of it goes to the store's cache.
   const bool is_large = memory >= 1024 * mib;
   const std::uint64_t spare_bytes = is_large ? part(16, 4096 * mib) : 0;
   const std::uint64_t cache_bytes = part(32, 8 * mib) + spare_bytes;

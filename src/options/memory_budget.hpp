@@ -13,16 +13,18 @@
 
 namespace whitewater::options {
 
-// The smallest supported memory limit. A member with less memory gets the same shares as one with this amount.
+// The smallest supported memory limit. With a lower limit, caches and buffers are still sized as if the member had this
+// much.
 inline constexpr std::uint64_t memory_bytes_min = 128UL << 20;
 
 struct MemoryBudget {
-  net::ShareTerms bodies;       // The share for requests that are being received or handled.
-  net::ShareTerms answers;      // The share for responses that are being built or sent.
-  net::ShareTerms connections;  // The share for client connections, streams and watches.
-  net::ShareTerms events;       // The share for historical events and previous values that are being sent to watchers.
-  // The minimum size of the pool from which the four client shares borrow. The pool has this size when the key index is
-  // full.
+  net::ShareTerms bodies;       // The memory budget for requests that are being received or handled.
+  net::ShareTerms answers;      // The memory budget for responses that are being built or sent.
+  net::ShareTerms connections;  // The memory budget for client connections, streams and watches.
+  // The memory budget for historical events and previous values that are being sent to watchers.
+  net::ShareTerms events;
+  // The minimum size of the pool of spare memory from which `bodies`, `answers`, `connections` and `events` may borrow.
+  // The pool is larger while the store's key index does not use all of `index_bytes`.
   std::size_t pool_bytes_min = 0;
   // The size limit of one watch response, including previous values. A larger response is split into fragments.
   std::size_t watch_response_bytes = 0;
@@ -40,29 +42,34 @@ struct MemoryBudget {
   std::size_t index_bytes = 0;         // The memory for the key index, which gets all that the other shares leave.
   base::Duration free_memory_time{0};  // The delay before the allocator returns free memory to the system.
 
-  // Returns the size of the clients' pool, which includes three quarters of the memory that the key index does not use.
-  // The last quarter lets the index grow until the clients have released memory.
+  // Returns how much spare memory clients may borrow: `pool_bytes_min` plus three quarters of the memory that the key
+  // index does not use yet. One quarter is held back so that the index can grow without waiting for clients to release
+  // memory.
   [[nodiscard]] std::size_t pool_bytes(std::size_t index_used_bytes) const {
     return pool_bytes_min + (index_bytes - std::min(index_used_bytes, index_bytes)) / 4 * 3;
   }
 };
 
-// Divides `memory_bytes` into shares. From 4 GiB upward, only the clients' shares, the record cache, the reserve and
-// the key index keep growing, because even a busy member cannot use more of the others. A value of 0 means that the
-// amount is unknown, and is treated as plenty.
+// Divides `memory_bytes` among the member's buffers, caches and clients. Above 4 GiB, the additional memory goes only
+// to the clients, the record cache, the key index and the process's own overhead. Even a busy member cannot use larger
+// log or write buffers. A value of 0 means that the amount is unknown, and is treated as plenty.
 [[nodiscard]] MemoryBudget share_memory(std::uint64_t memory_bytes);
 
 // The current split of memory between the key index and the pool from which clients borrow.
 struct MemoryDivision {
   std::size_t pool_bytes = 0;
   std::size_t index_bytes_max = 0;
-  std::size_t kept_pool_bytes = 0;  // The part of the clients' pool that a growing key index cannot reclaim.
+  // The memory that stays available for clients to borrow, however much the store's key index grows.
+  std::size_t kept_pool_bytes = 0;
 };
 // Returns how large the clients' pool must be so that connections that hold `held_bytes` still have room to spare.
 [[nodiscard]] std::size_t pool_for_connections(const MemoryBudget& budget, std::size_t held_bytes);
-// Recomputes the split of memory between the key index and the clients' pool. `modest_connections_bytes` is the memory
-// held by connections that each use little. A growing index does not reclaim that memory, and reaches its limit earlier
-// instead. Connections keep no more than the index has already lent, so they alone can never make the index full.
+// Recomputes the split of memory between the store's key index and the pool from which clients borrow. Clients may
+// borrow memory that the index does not use yet, and normally lose it as the index grows.
+//
+// The exception is `modest_connections_bytes`, the total of the connections that each use little. They keep their
+// memory, and the index's limit is lowered instead. They can keep only memory that the index was not using, so they
+// alone never push it to its limit.
 [[nodiscard]] MemoryDivision divide_memory(const MemoryBudget& budget, const MemoryDivision& before,
                                            std::size_t index_used_bytes, std::size_t modest_connections_bytes);
 

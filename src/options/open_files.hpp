@@ -12,8 +12,9 @@ struct FileBudget {
   std::uint64_t silent_connections = 0;  // The limit on connections whose protocol has not been detected yet.
   // The limit on open files for each store. There are two stores while a snapshot is being installed.
   std::uint64_t store_files = 0;
-  // The file descriptor number from which the listener accepts connections more slowly. This bounds the descriptors
-  // that no other limit covers, such as those of rejected connections that are being closed.
+  // If an accepted socket gets this descriptor number or a higher one, the process is nearly out of files, and the
+  // listener slows down. This bounds the descriptors that no other limit covers, such as those of rejected connections
+  // that are being closed.
   std::uint64_t last_descriptor = 0;
 };
 

@@ -65,7 +65,7 @@ struct Options {
   // it an address.
   std::string guessed_host;
 
-  // The TLS settings for client connections. The files are in PEM format.
+  // The following options configure TLS for client connections. The files are in PEM format.
   std::string cert_file;  // If this is empty, clients cannot use TLS.
   std::string key_file;
   std::vector<std::string> trusted_ca_file;  // If this is empty, clients need no certificate.
@@ -77,7 +77,8 @@ struct Options {
   std::vector<std::string> cipher_suites;  // The TLS 1.2 cipher suites, or empty for OpenSSL's defaults.
   std::vector<std::string> client_cert_allowed_hostname;
 
-  // The TLS settings for connections between members. Members authenticate with shared secrets, a certificate, or both.
+  // The following options configure TLS between members. Members authenticate with shared secrets, a certificate, or
+  // both.
   std::vector<std::string> peer_secret_file;
   std::string peer_cert_file;
   std::string peer_key_file;
@@ -91,14 +92,14 @@ struct Options {
   bool peer_admin = true;
   bool peer_refuse_plain_text = false;
 
-  // The settings for authenticating users.
+  // The following options configure how users authenticate.
   bool client_cert_auth = false;
   std::string root_password_file;
   std::string auth_token;            // The token type and its settings (see auth_token.hpp).
   std::uint64_t auth_token_ttl = 0;  // The lifetime of a simple token, in seconds.
   std::uint64_t bcrypt_cost = 0;
 
-  // The settings for discovering peers.
+  // The following options configure how the member discovers its peers.
   DiscoveryMethod discovery = DiscoveryMethod::automatic;
   std::vector<std::string> peers;  // The static peer list. Each entry is name=host:port.
   std::string peers_file;          // The path of a file that lists the peers (PEERS_FILE).
@@ -114,7 +115,7 @@ struct Options {
   std::vector<std::string> dns_servers;  // Each entry is host:port. If empty, resolv.conf is used.
   std::string hosts_file;                // The hosts file, which contains this host's fully qualified name.
 
-  // The settings for bootstrapping a new cluster.
+  // The following options configure the bootstrap of a new cluster.
   std::uint64_t bootstrap_expect = 0;  // The number of initial members, or 0 to infer it from the peers.
   std::uint64_t bootstrap_first = 0;   // The ordinal of the first initial member, or 0 if it is not set.
   std::string bootstrap_token;
@@ -124,17 +125,19 @@ struct Options {
   std::uint64_t bootstrap_settle_ms = 0;
   std::uint64_t bootstrap_infer_settle_ms = 0;
 
-  // The settings for a data directory that was copied or moved since it was last used.
+  // The following options are for a data directory that was copied or moved since it was last used.
   std::string moved_from;  // The Kubernetes namespace that the data was moved from, or empty if it was not moved.
-  std::string copy_as;     // The name of the new cluster that a copy becomes, or empty if this is not a copy.
+  // If the data directory was copied from another cluster, the name of the new cluster that it starts. Otherwise it is
+  // empty.
+  std::string copy_as;
 
-  // The settings for disaster recovery and for migrating from etcd.
+  // The following options are for disaster recovery and for migrating from etcd.
   bool await_restore = false;
   bool force_new_cluster = false;
   bool import_etcd = false;
   std::uint64_t backup_rate_bytes = 0;
 
-  // The settings for connecting to the source cluster that a standby replicates (see source.hpp).
+  // The following options configure how a standby connects to the source cluster that it replicates (see source.hpp).
   std::vector<std::string> source_endpoints;
   std::string source_ca_file;
   std::string source_cert_file;
@@ -143,7 +146,7 @@ struct Options {
   std::string source_password_file;
   bool allow_open_standby = false;
 
-  // The settings for automatic membership changes.
+  // The following options configure automatic membership changes.
   bool manual_membership = false;
   std::uint64_t max_voters = 0;
   std::uint64_t stabilization_ms = 0;
@@ -152,7 +155,7 @@ struct Options {
   bool rejoin_removed = false;
   bool strict_reconfig_check = false;
 
-  // The settings for Raft.
+  // The following options configure Raft.
   std::uint64_t election_timeout_ms = 0;
   std::uint64_t heartbeat_interval_ms = 0;
   std::uint64_t disk_stall_ms = 0;
@@ -163,7 +166,7 @@ struct Options {
   bool serve_before_catch_up = false;
   bool divert_clients = true;
 
-  // The settings for detecting damaged data and for repairing it.
+  // The following options configure how damaged data is detected and repaired.
   bool auto_repair = false;
   std::uint64_t repairs_per_day_max = 0;
   // The read rate of the background checks, in bytes per second. If it is 0, neither the disk scrub nor the comparison
@@ -172,18 +175,18 @@ struct Options {
   std::uint64_t scrub_interval_ms = 0;
   bool initial_check = false;
 
-  // The settings for the Raft log on disk.
+  // The following options configure the Raft log on disk.
   log::Strategy log_strategy = log::Strategy::automatic;
   std::uint64_t log_segment_bytes = 0;
   std::uint64_t log_budget_bytes = 0;
   bool allow_unsafe_fs = false;
 
-  // The settings for the key-value store.
+  // The following options configure the key-value store.
   std::uint64_t quota_backend_bytes = 0;  // If this is 0, only the size of the volume limits the store.
   CompactionMode auto_compaction_mode = CompactionMode::periodic;
   std::string auto_compaction_retention;  // How much history auto-compaction keeps (see retention.hpp).
 
-  // The limits and timeouts for client requests and connections.
+  // The following options set the limits and timeouts for client requests and connections.
   std::uint64_t max_request_bytes = 0;
   std::uint64_t max_txn_ops = 0;
   std::uint64_t request_timeout_ms = 0;
@@ -195,7 +198,7 @@ struct Options {
   std::uint64_t grpc_keepalive_timeout_ms = 0;
   bool json_api = true;
 
-  // The settings for the process: its resources, logging and shutdown.
+  // The following options configure the process: its resources, logging and shutdown.
   std::uint64_t memory_bytes = 0;  // The memory limit. 0 means unknown, and is treated as plenty.
   std::uint64_t network_threads = 0;
   net::ReactorChoice reactor = net::ReactorChoice::automatic;
