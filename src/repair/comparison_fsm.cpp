@@ -9,8 +9,9 @@
 namespace whitewater::repair {
 namespace {
 
-// These constants describe which digests kv::AppliedDigests retains. They leave a margin for the entries that are
-// applied between a member's status report (Survey) and the hash request.
+// A store keeps digests of its applied state for each recent log index, and for every `lasting_step`-th index further
+// back. Members compare only within `recent_entries` and `lasting_entries` of the newest index. That is less than the
+// store keeps, because a member goes on applying entries before it is asked for a digest.
 constexpr std::uint64_t lasting_step = kv::AppliedDigests::lasting_step;
 constexpr std::uint64_t recent_entries = 1024;
 constexpr std::uint64_t lasting_entries = 512UL << 10;
@@ -139,8 +140,8 @@ bool ComparisonFsm::begin_trial(base::Instant now, const Surveys& surveys) {
   return true;
 }
 
-// Starts the comparison of one subject. An unthrottled pass asks the followers before the leader, which is the busiest
-// member.
+// Starts to compare this member's hash of `subject` with those of the other members. While the whole store is compared
+// without a rate limit, followers are asked before the leader, which is the busiest member.
 void ComparisonFsm::begin(Purpose purpose, Subject subject, const Surveys& surveys) {
   if (auto* range = std::get_if<RangeSubject>(&subject)) range->compacted = surveys.own().compacted;
   std::vector<NodeId> members;
@@ -178,8 +179,9 @@ bool ComparisonFsm::begin_range(base::Instant now, const Surveys& surveys) {
       surveys.of, [&](const auto& item) { return item.first != self_ && is_comparable(item.second); });
   const bool is_alone = own.configuration.members().size() == 1;
   if (!hurried_in_round_) hurried_in_round_ = surveys.round;
-  // An unthrottled pass ends without a partner only after two more polling rounds. The round that was in progress when
-  // the pass began may be too old to show that no other member is available.
+  // A comparison that was requested explicitly may finish unconfirmed if there is no other member to compare with. It
+  // first waits for two more rounds of status polling, because the round in progress at its start may have missed a
+  // member that is available now.
   const bool may_end_alone = pass_.is_hurried() && surveys.round >= *hurried_in_round_ + 2;
   if (!has_partner && !is_alone && !may_end_alone) return false;
   if (!pass_.is_running()) {
@@ -232,7 +234,8 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
   std::set<NodeId> opponents = is_retry ? differences_.at(kind).opponents : std::set<NodeId>();
   const core::Configuration& configuration = surveys.own().configuration;
   for (const auto& [hash, members] : groups) {
-    // A majority must have at least two members, because a single voter cannot confirm its own hash.
+    // Require at least two matching hashes. In a cluster with one voter, that voter would otherwise be a majority and
+    // always prove its own store right.
     const bool is_majority =
         members.size() > 1 && core::is_quorum(configuration, [&](NodeId voter) { return members.contains(voter); });
     if (is_majority && (hash == own || !(doubts_majority_ || has_forks_))) {
@@ -242,7 +245,7 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
     }
     if (hash != own) opponents.insert(members.begin(), members.end());
   }
-  // A member that disagreed earlier still counts as disagreeing if it is merely unreachable now.
+  // A member whose hash differed in an earlier attempt stays in `opponents` if it is merely unreachable now.
   std::erase_if(opponents, [&](NodeId member) {
     const Survey* survey = surveys.find(member);
     return groups.at(own).contains(member) || trial.without.contains(member) || !configuration.contains(member) ||
@@ -259,15 +262,15 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
     differences_.at(kind).opponents = std::move(opponents);
     differences_.at(kind).sentence = sentence;
   } else if (differences_.try_emplace(kind, Difference{trial.subject, std::move(opponents), sentence, now}).second) {
-    // Compare all records too. A member that has restarted since has no digests of the entries that it applied, but it
-    // can still hash its records.
+    // The digests of applied entries differ, so also compare all stored records. A member loses those digests when it
+    // restarts, but it can always hash its records and so help to form a majority.
     if (std::holds_alternative<AppliedSubject>(trial.subject) && !pass_.is_hurried()) hurry(now, surveys.own());
   }
   return std::nullopt;
 }
 
-// Removes a resolved difference and starts a new pass. Only one difference of each kind is kept, so the pass has to
-// find any others.
+// Forgets a hash mismatch with other members that has been resolved, and compares the whole store again. Further
+// mismatches were not recorded while this one was open, so they have to be found anew.
 void ComparisonFsm::close_difference(base::Instant now, std::size_t kind, const Survey& own) {
   differences_.erase(kind);
   proven_at_.reset();

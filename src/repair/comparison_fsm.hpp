@@ -20,10 +20,11 @@ namespace whitewater::repair {
 
 struct ComparisonOptions {
   PaceOptions pace;
-  // The time between two comparisons of the applied entries, and between two retries of an unresolved difference.
+  // How often this member compares the hash of its recently applied entries with another member's. A hash mismatch that
+  // no majority has settled is rechecked at the same interval.
   base::Duration interval = base::seconds(1);
-  // How long a difference may go without a majority before it counts as a dispute. The delay is needed because a member
-  // that lags slightly cannot answer yet.
+  // How long two members' store hashes may differ, with no majority for either, before this is reported as a dispute.
+  // The delay is needed because a member that lags slightly cannot supply its hash yet.
   base::Duration patience = base::seconds(5);
   base::Duration proof_age_max = base::seconds(60);
   std::uint32_t range_bytes = 256UL << 10;
@@ -39,32 +40,35 @@ class ComparisonFsm {
   };
   using Action = std::variant<Ask, WaitUntil, Differs>;
 
-  // `position` is the record up to which the unfinished pass in `start` has compared the store.
+  // `start` and `position` let the comparison of the whole store resume after a restart. `position` is the last record
+  // that the previous process had compared with other members.
   ComparisonFsm(ComparisonOptions options, base::Instant now, const PassStart& start, kv::RecordId position);
 
   void set_pace(PaceOptions pace) { pass_.set_options(pace); }
   [[nodiscard]] Action next(base::Instant now, const Surveys& surveys);
   void on_answer(base::Instant now, MaybeAnswer answer);
-  // Schedules a comparison of `subject` with all members, because another member has reported a different hash for it.
+  // Schedules a comparison with all members of the records or applied entries that `subject` selects. Call it when
+  // another member's hash of them differs from this member's.
   void suspect(const Subject& subject) { suspicion_ = subject; }
-  // Starts a new pass over the whole store, without a rate limit.
+  // Starts to compare all records of the store with other members, from the beginning and without a rate limit.
   void hurry(base::Instant now, const Survey& own);
-  // Starts a pass like hurry(), unless a recent pass has verified the store, an unthrottled pass is already running, or
-  // a difference is unresolved.
+  // Starts to compare all records of the store with other members, without a rate limit. It does nothing if such a
+  // comparison is running or has recently finished, or if a hash mismatch is still unresolved.
   void want_proof(base::Instant now, const Survey& own);
-  // Reports that a majority was restored from older disks, so this member may be the only one with the correct data.
-  // Until a complete pass finds no difference, a majority that disagrees with this member causes a dispute instead of a
-  // repair.
+  // Reports that a majority of the members was restored from older disks, so this member may be the only one with the
+  // correct data. Until a comparison of the whole store finds no mismatch, being outvoted by a majority is only
+  // reported, and does not cause this member's store to be replaced.
   void doubt_majority(base::Instant now, const Survey& own);
-  // Sets whether some member is known to have a diverged history. While one has, a majority that disagrees with this
-  // member causes a dispute instead of a repair.
+  // Sets whether any member's log has diverged from this member's committed history. If so, the majority may be wrong.
+  // Being outvoted in a comparison of stores is then only reported, and does not cause this member's store to be
+  // replaced.
   void set_has_forks(bool has_forks) { has_forks_ = has_forks; }
   // Discards all comparison results. Call it when the store is damaged or replaced.
   void forget_store();
 
   [[nodiscard]] Proof proof(base::Instant now) const;
-  // Returns a description of a difference from other members that no majority has resolved, or an empty string if there
-  // is none.
+  // Returns a sentence that describes where this member's store differs from another member's, if no majority has
+  // decided within `patience` which one is right. Otherwise returns an empty string.
   [[nodiscard]] std::string dispute(base::Instant now) const;
   [[nodiscard]] bool has_open_difference() const { return !differences_.empty(); }
   // Returns whether doubt_majority() is still in effect. The owner persists this flag, so that it survives a restart.
@@ -75,8 +79,8 @@ class ComparisonFsm {
 
  private:
   enum class Purpose : std::uint8_t { pass, applied, difference };
-  // The comparison of one subject. This member's hash is computed first, and then the other members are asked for
-  // theirs.
+  // The comparison of one range of records or applied entries (`subject`). This member hashes the range first, and then
+  // asks the other members for their hashes.
   struct Trial {
     Purpose purpose;
     Subject subject;
@@ -85,9 +89,10 @@ class ComparisonFsm {
     std::uint64_t pass_number = 0;
     std::uint64_t read_bytes = 0;
     std::map<NodeId, std::uint64_t> hashes{};
-    std::set<NodeId> without{};  // The members that will never be able to compute this hash.
+    std::set<NodeId> without{};  // The members that can never hash `subject`, because they no longer have the data.
   };
-  // A difference between members that no majority has resolved.
+  // A range of records or applied entries for which other members have a different hash than this member, while no
+  // majority has decided which hash is right.
   struct Difference {
     Subject subject;
     std::set<NodeId> opponents;
@@ -110,7 +115,8 @@ class ComparisonFsm {
   std::optional<Trial> trial_;
   std::size_t turn_ = 0;  // A counter that rotates which member is asked first, to spread the requests.
   std::optional<Subject> suspicion_;
-  // The unresolved differences, with at most one for each kind of subject. The key is Subject::index().
+  // The hash mismatches with other members that no majority has settled. There is at most one for a range of records
+  // and one for a range of applied entries, keyed by the variant's index in Subject.
   std::map<std::size_t, Difference> differences_;
   std::vector<Subject> retries_;
   base::Instant next_look_;

@@ -21,7 +21,8 @@ struct DamagedStore {
   std::uint64_t size_bytes = 0;
 };
 
-// Classifies a damaged store. `remains` is its readable part, and may be null.
+// Returns a DamagedStore whose state is `differs` if the store differs from the majority's, `holed` if a part of it is
+// readable, and otherwise `none`. `remains` is the readable part, and may be null.
 [[nodiscard]] DamagedStore damaged_store(std::string sentence, std::shared_ptr<const kv::Remains> remains, bool differs,
                                          std::uint64_t size_bytes);
 
@@ -35,8 +36,8 @@ enum class Fit : std::uint8_t {
 // Returns the newest entry that this member has acknowledged according to its stored record of acknowledgements. The
 // index is zero if there is none.
 [[nodiscard]] EntryId own_note(NodeId self, const std::vector<core::Acknowledged>& acknowledged);
-// Returns the newest entry of the log that is known to be committed, for a member whose store is damaged. The replica
-// starts from that entry, so that it need not hold a long log in memory.
+// Returns the newest entry of the log that is known to be committed. A member whose store is damaged cannot apply
+// entries, so it would have to keep the whole unapplied log in memory. It starts its replica after this entry instead.
 [[nodiscard]] Index committed_at_start(const log::RecoveredLog& log, Index stored, EntryId noted);
 
 }  // namespace whitewater::repair

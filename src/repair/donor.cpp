@@ -27,8 +27,9 @@ void StoreRead::run() {
   }
 }
 
-// Hashes a range as the sum of its records' digests, so that obsolete puts can be subtracted afterwards. Compacted
-// tombstones are skipped, because a member may have erased them already, which no read can detect.
+// Hashes a range of records, so that the result does not depend on how far this member has got with erasing compacted
+// records. Compacted tombstones are therefore skipped. The hash is a sum of per-record digests, so that Donor::finish()
+// can subtract the puts that the compaction has made obsolete.
 void StoreRead::hash_range() {
   const auto add = [this](kv::RecordId id, std::string_view bytes) {
     if (id.sub >= kv::record_sub_lease) return;
@@ -112,8 +113,8 @@ Answer Donor::finish(StoreRead read, const Holdings& holdings) const {
   if (!read.has_doubts_) return read.is_hash_ ? Answer(read.hash_) : Answer(std::move(read.piece_));
   const kv::Store& store = *holdings.store;
   const kv::Revision compacted = read.range_.compacted;
-  // Refuse if the index has been compacted further than the request assumes. It has then forgotten records that the
-  // request still counts.
+  // Refuse if the store's key index has been compacted beyond the request's revision `compacted`. It can then no longer
+  // tell which puts were still live at that revision.
   if (store.history_start() > compacted) return Refusal::not_now;
   if (read.is_hash_) {
     for (const StoreRead::Doubt& doubt : read.doubts_) {

@@ -1,6 +1,6 @@
-// Donor serves requests for views, records and hashes of this member's store, whether that is intact or damaged. It
-// makes its decisions on the store's thread and does no I/O itself. It returns the actual reading as a StoreRead, which
-// any thread may run.
+// Donor serves the requests with which members copy or compare this member's store, whether that is intact or damaged.
+// It opens read-only snapshots of the store ("views"), and returns records and hashes. It runs on the store's thread
+// and does no I/O. If a request needs the disk, Donor returns a StoreRead, which the caller may run on any thread.
 #pragma once
 
 #include <map>
@@ -60,20 +60,24 @@ class Donor {
  public:
   using Reply = std::variant<Answer, StoreRead>;
 
-  // The ids of the views start after `first_view`. No earlier process may have used these ids.
+  // Each store snapshot (View) that this object opens for another member gets an id, counting up from `first_view` + 1.
+  // No earlier process of this member may have used these ids.
   explicit Donor(std::uint64_t first_view, std::size_t piece_bytes = piece_bytes_max)
       : last_view_(first_view), piece_bytes_(piece_bytes) {}
 
-  // Opens a view of the store for the member `asker`. The caller must fill in View::term.
+  // Opens a read-only snapshot of the store, from which the member `asker` can then request records. The caller must
+  // fill in View::term.
   [[nodiscard]] Answer open_view(base::Instant now, NodeId asker, const Holdings& holdings);
   [[nodiscard]] Reply read(base::Instant now, NodeId asker, const RecordsQuestion& question, const Holdings& holdings);
   [[nodiscard]] Reply hash(const HashQuestion& question, const Holdings& holdings) const;
   // Builds the response from a StoreRead whose run() has finished.
   [[nodiscard]] Answer finish(StoreRead read, const Holdings& holdings) const;
 
-  // Closes the views that have been idle for too long, because an open view keeps erased records on the disk.
+  // Closes the store snapshots that no member has read for a while, because an open snapshot keeps erased records on
+  // the disk.
   void close_unused_views(base::Instant now);
-  // Closes all views, and makes the reads in flight end in a refusal. Call it when the store is damaged or replaced.
+  // Closes all store snapshots that were opened for other members, and makes finish() refuse the reads that are still
+  // in flight. Call it when the store is damaged or replaced.
   void forget_store();
 
  private:
@@ -86,7 +90,7 @@ class Donor {
   std::uint64_t last_view_;
   std::size_t piece_bytes_;
   std::uint64_t generation_ = 0;
-  std::map<NodeId, OpenView> views_;  // The open views, by the member that requested them.
+  std::map<NodeId, OpenView> views_;  // The open snapshots of the store, by the member that requested them.
 };
 
 }  // namespace whitewater::repair

@@ -11,8 +11,8 @@ namespace {
 // copied instead.
 constexpr std::uint64_t foreign_entries_max = 100'000;
 constexpr std::uint64_t silent_rounds_max = 100;
-// The limit on the total size of the fetched entries. It equals the amount of an intact log that a member keeps in
-// memory at startup.
+// The maximum total size of the entries that are collected in memory to rebuild a damaged log. A normal start loads at
+// most the same amount of log into memory.
 constexpr std::size_t fetched_bytes_max = 1UL << 30;
 
 }  // namespace
@@ -42,7 +42,8 @@ LogRepairFsm::Action LogRepairFsm::wait(Condition condition, std::string remedy)
 LogRepairFsm::Action LogRepairFsm::next(const Policy& policy) {
   if (!fetch_) {
     if (std::exchange(are_surveys_spent_, true)) return AskAll{};
-    // The policy applies only once other members are involved. A repair from this member's own data is always allowed.
+    // auto_repair and repairs_per_day_max restrict only repairs that involve other members. The first attempt, before
+    // any member has been polled, uses only this member's own data and is always allowed.
     if (const auto hindrance = hindrance_of(policy); hindrance && surveys_.round != 0) {
       standing_ = *hindrance;
       return AskAll{};
@@ -59,8 +60,9 @@ LogRepairFsm::Action LogRepairFsm::next(const Policy& policy) {
   return std::exchange(log_, {});
 }
 
-// Decides whether the member may give up its data and rejoin as a new member. A ready majority has every committed
-// entry. Once the leader has also read and compared its whole store, nothing on this disk can be the last copy.
+// Decides whether this member may give up its data and rejoin as a new member. That requires a leader and a majority of
+// intact, caught-up members without this one, which then hold every committed entry. The leader must also have read and
+// compared its whole store, so that nothing on this disk can be the last readable copy.
 LogRepairFsm::Action LogRepairFsm::rejoin() {
   const auto leader = surveys_.leader_of_others();
   if (!leader) {
@@ -77,9 +79,9 @@ LogRepairFsm::Action LogRepairFsm::rejoin() {
   return Rejoin{!lacks_room_};
 }
 
-// Returns the indexes after which the new log may start, in order of preference. An intact store replaces every entry
-// up to its last one. If no store is intact, the log must reach back to a store from which this member's store can be
-// repaired.
+// Returns the indexes after which the rebuilt log may start, in order of preference. Entries that an intact store has
+// applied are not needed, so the last indexes of intact stores come first. Otherwise the log must start at the very
+// beginning, or early enough to continue a damaged store that can be repaired.
 std::vector<Index> LogRepairFsm::bases() const {
   const Survey& own = surveys_.own();
   std::vector<Index> whole;
@@ -95,19 +97,21 @@ std::vector<Index> LogRepairFsm::bases() const {
   bases.insert(bases.end(), whole.begin(), whole.end());
   if (surveys_.round == 0) return bases;
   bases.emplace_back(0);
-  // Wait for unreachable voters before dropping any entries. One of them may have the only intact store, and need those
-  // entries.
+  // The remaining choices start the rebuilt log at a later index, and so discard older entries. Wait for unreachable
+  // voters first, because one of them may have the only intact store and need those entries to catch up.
   if (!surveys_.have_all_voters_answered() && surveys_.round < silent_rounds_max) return bases;
-  // Keep as many entries as are still available, because repairing the gaps in the damaged stores may need all of them.
+  // Prefer to start the rebuilt log right after the last entry that no member can read. Combining the members' partly
+  // unreadable stores may need every entry that is left.
   if (!holed.empty() && lacking_ < holed.back()) bases.push_back(lacking_);
   bases.insert(bases.end(), holed.begin(), holed.end());
   return bases;
 }
 
-// Returns the entries at which the new log may end, in order of preference. The new log must hold every entry that this
-// member has helped to commit. Any log that is at least as up to date as this member's does so. An older log is enough
-// if the entries after it were provably never committed. That proof needs an answer from every voter, because a leader
-// that still counts this member's acknowledgement could yet commit them.
+// Returns the entries at which the rebuilt log may end, in order of preference. The rebuilt log must hold every entry
+// that this member has helped to commit, so it should be at least as up to date as the damaged log.
+//
+// It may end earlier only if the dropped entries can never be committed. That is known only once every voter has
+// answered, because an unreachable leader could still commit them with this member's earlier acknowledgement.
 std::vector<EntryId> LogRepairFsm::ends() const {
   const EntryId own = surveys_.own().last;
   EntryId oldest = own;
@@ -118,13 +122,13 @@ std::vector<EntryId> LogRepairFsm::ends() const {
   for (const auto& [member, survey] : surveys_.of) {
     if (survey.store == StoreState::whole || survey.store == StoreState::holed) others.push_back(survey.stored);
     if (survey.knows_vote) others.push_back(survey.last);
-    // The end of every intact span is a candidate too, so that no intact entry is dropped. The majority may also have
-    // lost entries.
+    // The rebuilt log may also end wherever a member's range of intact entries ends. The other members' logs may be
+    // damaged too, and as many readable entries as possible should be kept.
     for (const log::EntrySpan& span : survey.spans) others.push_back({span.last, span.term});
   }
   std::erase_if(others, [&](const EntryId& end) { return is_older(end, oldest) || end.term.is_zero(); });
-  // Ends that are not older than this member's come first, and then the older ones. In each group, the closest comes
-  // first.
+  // Sort the possible last entries of the rebuilt log by their distance from `own`, the damaged log's last entry.
+  // Entries that are at least as new as `own` come before all older ones.
   std::ranges::sort(others, [&](const EntryId& a, const EntryId& b) {
     if (is_older(a, own) != is_older(b, own)) return is_older(b, own);
     return is_older(a, own) ? is_older(b, a) : is_older(a, b);

@@ -56,7 +56,7 @@ class LogRepairFsm {
   std::optional<EntryFetch> fetch_;
   NewLog log_;
   std::size_t fetched_bytes_ = 0;
-  Index lacking_;  // The last entry of this member's log of which no member has an intact copy.
+  Index lacking_;  // The highest index in this member's log whose entry is not intact on any member.
   Standing standing_ = asking_the_others();
 };
 

@@ -52,7 +52,9 @@ struct Survey {
   core::Configuration configuration;  // The newest cluster configuration that the member has. It may be empty.
 
   StoreState store = StoreState::none;
-  EntryId stored;  // The last entry in the store that the member offers to others. The term is zero if it is unknown.
+  // The last entry applied to the member's store on disk, which is the state that a copy of it would have. The term is
+  // zero if it is unknown.
+  EntryId stored;
   std::uint64_t store_bytes = 0;
   // The next four fields describe a store that is intact and in use. For any other store they are zero.
   Index applied;
@@ -69,7 +71,8 @@ struct Survey {
 
 struct SurveyQuestion {
   bool wants_spans = false;
-  bool wants_proof = false;   // Asks the member to compare its whole store now, unless it has just done so.
+  // Asks the member to verify its whole store against the other members' stores now, unless it has just done so.
+  bool wants_proof = false;
   bool begins_check = false;  // Asks the member to start the checks of `whitewater check`.
   bool operator==(const SurveyQuestion&) const = default;
 };
@@ -85,7 +88,8 @@ struct Entries {
   bool operator==(const Entries&) const = default;
 };
 
-// Asks a member to open a view of its store. The view replaces the one that the requester opened before.
+// Asks a member to open a read-only snapshot (View) of its store, from which the requester can then fetch records. It
+// replaces any snapshot that the same requester opened before.
 struct ViewQuestion {
   bool operator==(const ViewQuestion&) const = default;
 };
@@ -95,11 +99,14 @@ struct View {
   Term term;  // The term of the entry meta.applied, or zero if it is unknown.
   // The store may already have erased the records that a compaction up to this revision has made obsolete.
   kv::Revision erased_upto = 0;
-  bool has_index = false;  // Whether the store has a key index, which lets it omit obsolete puts.
+  // Whether the member has the store's key index in memory. Only then can it recognize the puts that a compaction makes
+  // obsolete, and leave them out of its responses.
+  bool has_index = false;
   bool operator==(const View&) const = default;
 };
 
-// Requests the records in (after, upto] from an open view. The response is a kv::RecordPiece.
+// Requests the records in (after, upto] from the store snapshot `view`, which an earlier ViewQuestion has opened. The
+// response is a kv::RecordPiece.
 struct RecordsQuestion {
   std::uint64_t view = 0;
   kv::RecordId after;
@@ -108,14 +115,16 @@ struct RecordsQuestion {
   bool operator==(const RecordsQuestion&) const = default;
 };
 
-// Selects, for hashing, the key records in (after, upto] that are still readable after a compaction to `compacted`.
+// Specifies what to hash when members compare stored keys: the key records in (after, upto] that are still readable
+// after a compaction to `compacted`.
 struct RangeSubject {
   kv::RecordId after;
   kv::RecordId upto;
   kv::Revision compacted = -1;
   bool operator==(const RangeSubject&) const = default;
 };
-// Selects, for hashing, the effects of the log entries in (after, upto], and the leases and users after these entries.
+// Specifies what to hash when members compare applied entries. The hash covers the changes that the log entries in
+// (after, upto] made to the store, and the leases and users as of `upto`.
 struct AppliedSubject {
   Index after;
   Index upto;
@@ -125,9 +134,12 @@ using Subject = std::variant<RangeSubject, AppliedSubject>;
 
 struct HashQuestion {
   Subject subject;
-  // The requester's hash. If the responder's hash is different, the responder investigates the difference too.
+  // The requester's own hash of `subject`. If the responder computes a different one, it starts its own comparison with
+  // all members to find out whose store is wrong.
   std::optional<std::uint64_t> hash;
-  std::uint32_t bytes_max = 0;  // If not zero, the responder may end a range early after reading about this many bytes.
+  // If not zero, the member that hashes a range of records may stop after about this many bytes. Hash::upto reports how
+  // far it got.
+  std::uint32_t bytes_max = 0;
   bool operator==(const HashQuestion&) const = default;
 };
 struct Hash {
@@ -139,7 +151,7 @@ struct Hash {
 
 enum class Refusal : std::uint8_t {
   not_now = 1,  // The member lags behind or is busy, so a retry may succeed.
-  gone = 2,     // The data is not available, and a retry will not help.
+  gone = 2,     // The responding member does not have the requested entries or records, and a retry will not help.
 };
 
 using Question = std::variant<SurveyQuestion, EntriesQuestion, ViewQuestion, RecordsQuestion, HashQuestion>;

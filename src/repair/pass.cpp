@@ -8,12 +8,12 @@
 namespace whitewater::repair {
 namespace {
 
-// After a start, this many bytes are read `first_factor` times faster, because files are most often altered while their
-// member is stopped.
+// After a member starts, its background checks read the first `first_bytes` of its data at `first_factor` times the
+// configured rate, because files are most often altered while their member is stopped.
 constexpr std::uint64_t first_bytes = 64UL << 20;
 constexpr double first_factor = 8;
-// A pass is paced to finish within this share of the interval. The rest is a margin, because the store grows during a
-// pass, and the pass waits for disks and for other members.
+// A background check of all data is paced to finish within this fraction of PaceOptions::interval. The rest is a
+// margin, because the store grows meanwhile, and the check waits for disks and for other members.
 constexpr double interval_share = 0.5;
 
 double seconds_of(base::Duration duration) { return std::chrono::duration<double>(duration).count(); }
@@ -70,8 +70,8 @@ void Pass::on_read(base::Instant now, std::uint64_t bytes) {
   const double factor = report_.read_bytes_total <= first_bytes && report_.number <= 2 ? first_factor : 1;
   const double rate = std::max(static_cast<double>(options_.rate_bytes) * factor, needed);
   const auto share = std::chrono::duration<double>(static_cast<double>(bytes) / rate);
-  // The time spent on reading counts towards the pause. A pass that has fallen behind its schedule catches up by at
-  // most one second.
+  // Schedule the next read from the previous due time and not from now, so that the time spent reading does not lower
+  // the rate. After a delay, the reads make up for at most one second.
   due_at_ = std::max(due_at_, now - base::seconds(1)) + std::chrono::duration_cast<base::Duration>(share);
 }
 
@@ -81,8 +81,8 @@ void Pass::end(base::Instant now) {
   report_.has_ever_ended = true;
   report_.total_bytes = report_.done_bytes;
   ended_at_ = now;
-  // The next pass follows a resumed pass without a pause, because the data that was read before the restart may have
-  // changed while the member was stopped.
+  // If this check of all data was resumed after a restart, start the next one without a pause. The data that was read
+  // before the restart may have changed while the member was stopped.
   is_resting_ = !is_resumed_;
 }
 

@@ -1,5 +1,6 @@
-// Pass paces a repeated read of all data and tracks its progress. The scrub and the comparison of stores both use it.
-// It does no I/O: its owner knows what is read, and keeps the read position.
+// Pass schedules and throttles a background check that repeatedly reads a member's log or store from start to end. One
+// such read is a pass. The scrub, which verifies checksums, and the comparison of the store with other members both use
+// this class. It does no I/O: the caller does the reading and keeps the read position.
 #pragma once
 
 #include <cstdint>
@@ -11,21 +12,25 @@
 namespace whitewater::repair {
 
 struct PaceOptions {
-  // The read rate in bytes per second. If it is 0, only the passes started by Pass::hurry() run.
+  // The rate at which a background check reads the member's data, in bytes per second. If it is 0, the check runs only
+  // on request (Pass::hurry()).
   std::uint64_t rate_bytes = 1UL << 20;
-  base::Duration interval = base::seconds(86400);  // A pass completes at least this often.
-  // The minimum time from the start of one pass to the start of the next, unless `interval` requires a shorter one.
+  // The background check reads all of the data at least once in this interval, even if it must exceed `rate_bytes`.
+  base::Duration interval = base::seconds(86400);
+  // The minimum time between the starts of two complete background checks of the data. It is capped at half of
+  // `interval`.
   base::Duration rest_min = base::seconds(3600);
-  // Passes also start at least this many times as far apart as one pass takes at `rate_bytes`, unless `interval`
-  // requires less.
+  // Limits the average disk load of a background check. If reading all data once takes the time T at `rate_bytes`,
+  // checks start at least `rest_factor` * T apart. That spacing is capped at half of `interval`.
   std::uint64_t rest_factor = 128;
 };
 
-// The progress of the passes that an earlier process has saved.
+// The progress of a periodic background check of the data, as saved before the member restarted.
 struct PassStart {
   base::Duration age{0};
   bool has_ever_ended = false;
-  std::optional<std::uint64_t> done_bytes{};  // The number of bytes that an unfinished pass had read, if there was one.
+  // If the restart interrupted a check, the number of bytes that it had read.
+  std::optional<std::uint64_t> done_bytes{};
 };
 
 class Pass {
@@ -34,13 +39,14 @@ class Pass {
 
   void set_options(PaceOptions options) { options_ = options; }
   [[nodiscard]] bool is_on() const { return options_.rate_bytes != 0; }
-  // Returns when the next pass may start, or when the running pass may read more. Returns nullopt if periodic passes
-  // are turned off and hurry() has not started one.
+  // Returns when the background check may next read, either to continue or to start over. Returns nullopt if periodic
+  // checks are turned off and hurry() has not started one.
   [[nodiscard]] std::optional<base::Instant> due_at() const;
-  // Starts a pass. Returns true if it resumes the pass of an earlier process. Otherwise the owner must read from the
-  // beginning.
+  // Starts a throttled check of all data. Returns true if it resumes a check that a restart interrupted, so that the
+  // caller continues at its saved position. Otherwise the caller must read from the beginning.
   [[nodiscard]] bool begin(base::Instant now, std::uint64_t total_bytes);
-  // Starts a pass without a rate limit, which replaces any running pass. The owner must read from the beginning.
+  // Starts a check of all data without a rate limit, and abandons any check in progress. The caller must read from the
+  // beginning.
   void hurry(base::Instant now, std::uint64_t total_bytes);
   void on_read(base::Instant now, std::uint64_t bytes);
   void end(base::Instant now);

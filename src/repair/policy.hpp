@@ -24,7 +24,8 @@ struct Standing {
   RemedyKind remedy_kind = RemedyKind::other;
   bool operator==(const Standing&) const = default;
 
-  // Sets the kind and appends its marker to the text, so that other members can decode the kind.
+  // Sets `remedy_kind`, and appends the fixed phrase for that kind to `remedy`. Only the text is sent to other members,
+  // which recognize the kind by that phrase.
   void add(RemedyKind kind) {
     remedy_kind = kind;
     remedy.resize(std::min(remedy.size(), report_text_bytes_max - marker_of(kind).size() - 2));

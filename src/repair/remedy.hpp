@@ -1,8 +1,8 @@
 // RemedyKind lists the repair situations for which `doctor` and `check` give specific advice. The code does no I/O.
 //
-// A repair::Report has no field for the kind on the wire or in JSON. Instead, the remedy's text contains the kind's
-// marker, and the two decoders of a report recover the kind from it. Members of all versions rely on these markers, so
-// they are part of the peer protocol and must not be reworded.
+// A repair::Report is sent to peers and as JSON without a field for the kind. Instead, its `remedy` text contains a
+// fixed phrase for each kind (marker_of()), and the receiver searches the text for these phrases. Members of all
+// versions rely on them, so they are part of the peer protocol and must not be reworded.
 #pragma once
 
 #include <array>
@@ -13,11 +13,12 @@ namespace whitewater::repair {
 
 enum class RemedyKind : std::uint8_t {
   other,
-  volume_full,    // The repair waits for free space.
-  reads_again,    // A single member reads all its data again, to see whether a read error persists.
-  alone,          // The damage persists, and the cluster has no other member to repair it from.
-  log_file,       // A log file is damaged, but the member still serves and reports the condition `whole`.
-  needs_restart,  // The data of a single member is intact, but its disk has failed too often.
+  volume_full,  // The repair waits for free space.
+  reads_again,  // The cluster's only member reads all its data again, to see whether a read error persists.
+  alone,        // The damage persists, and the cluster has no other member to repair it from.
+  // A log file is damaged. The member keeps serving, and recreates the file once its store holds the file's entries.
+  log_file,
+  needs_restart,  // The cluster has only one member. Its data is intact, but its disk has failed too often.
 };
 
 [[nodiscard]] constexpr std::string_view marker_of(RemedyKind kind) {

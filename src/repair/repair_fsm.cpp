@@ -39,7 +39,8 @@ RepairFsm::RepairFsm(RepairOptions options, const replica::MemberFsm& member, co
 
 void RepairFsm::look(base::Instant now) {
   const replica::Replica& replica = member_.replica();
-  // Damage also counts as new if it hits a repaired store that has not caught up yet.
+  // Decide whether damage to the store would be a new incident that must be reported. `damaged_` stays set while a
+  // repaired store catches up, so damage in that phase is new as well.
   const bool is_new = !damaged_ || (has_index_ && damaged_->state == StoreState::whole);
   if (node().is_store_damaged() && is_new) {
     const auto failure = replica.store().failure();
@@ -201,14 +202,15 @@ base::Duration RepairFsm::survey_pause() const {
   return options_.comparison.interval / (is_awaited ? hurried_surveys_per_interval : 1);
 }
 
-// Returns the entries that this member should fetch next, if any. Committed entries come first, and then the rest of
-// the newest log.
+// Returns the log entries that this member should fetch next from other members, if any. Missing committed entries come
+// first. After those, it fetches the uncommitted entries of the member whose log is most up to date.
 std::optional<RepairFsm::Gap> RepairFsm::gap(base::Instant now) const {
   const EntryId committed = id_at(node().committed());
   if (node().has_unreadable_entry() && !node().is_store_damaged() && !hindrance_of(policy_)) {
     return Gap{id_at(node().handed_to_apply()), committed};
   }
-  // A new member does not fetch entries, because a leader admits only members whose log is empty.
+  // Detect a member that has yet to join: its log is empty and no configuration lists it as a voter. It must not fetch
+  // entries, because the leader admits a new member only if its log is empty.
   const auto counts_on_it = [&](const auto& item) { return item.second.configuration.is_voter(surveys_.self); };
   const bool is_new = node().log().last_index().is_zero() && std::ranges::none_of(surveys_.of, counts_on_it);
   if (!is_election_stuck(now) || is_new) return std::nullopt;
@@ -232,21 +234,24 @@ std::optional<RepairAction> RepairFsm::fetch_entries(base::Instant now, std::opt
   auto plan = surveys_.plan(lacking->after.index, lacking->upto);
   if (!plan && !need && lacking->is_committed) need = {plan.error(), id_at(node().committed())};
   if (!plan || std::exchange(fetched_in_round_, surveys_.round) == surveys_.round) return std::nullopt;
-  // Do not fetch a log that does not continue this member's committed entries. A later leader has replaced such a log.
-  // If it is committed too, it is a second history, started by a majority whose disks were restored.
+  // Fetch only entries that continue this member's committed entries, which the term at `lacking->after` shows.
+  // Conflicting entries are either stale leftovers of a deposed leader, or belong to a diverged history that a majority
+  // committed after its disks were restored from older copies.
   const std::optional<Term> term_before = surveys_.term_at(lacking->upto, lacking->after.index);
   if (term_before ? *term_before != lacking->after.term : !lacking->is_committed) return std::nullopt;
   if (plan->empty()) {
     if (!lacking->is_committed) return std::nullopt;
     return core::Fetched{lacking->upto, {}};
   }
-  // When it replaces unreadable entries of its own log, the replica accepts only one response at a time.
+  // Fetch only the first range of entries. When the replica replaces unreadable entries of its own log, it accepts only
+  // one batch of fetched entries at a time.
   if (node().has_unreadable_entry()) plan->resize(1);
   unfetched_ = *lacking;
   return fetch_.emplace(std::move(*plan)).next();
 }
 
-// Entries that an election needs are fetched even if the policy forbids repairs, because a leader would send the same
+// If an election is blocked because this member lacks entries, they are fetched even when auto_repair is off or the
+// daily repair limit is reached. That is ordinary replication: a leader, if there were one, would send the same
 // entries.
 RepairAction RepairFsm::next_repair(base::Instant now) {
   look(now);

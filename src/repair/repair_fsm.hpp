@@ -24,8 +24,8 @@ namespace whitewater::repair {
 
 struct RepairOptions {
   ComparisonOptions comparison;
-  // After this long without a leader, a member fetches from any other member the entries whose absence blocks an
-  // election.
+  // After this long without a leader, a member may fetch the log entries that it lacks directly from other members.
+  // That lets it win an election when the member with the most up-to-date log is damaged or cannot be elected.
   base::Duration leaderless_limit = base::seconds(1);
   std::size_t piece_bytes = piece_bytes_max;
 };
@@ -35,7 +35,9 @@ struct RepairStart {
   std::uint64_t first_view = 0;
   PassStart comparison;
   kv::RecordId compared_upto;
-  bool doubts_majority = false;  // The persisted value of ComparisonFsm::doubts_majority().
+  // True if, before the restart, this member had found that a majority was restored from older disks, and has not
+  // verified its store since. It then does not let the majority overrule its store.
+  bool doubts_majority = false;
 };
 
 class RepairFsm {
@@ -61,8 +63,8 @@ class RepairFsm {
   void set_pace(PaceOptions pace) { comparison_.set_pace(pace); }
   // Sets the disk space that is available for a new store.
   void set_free_bytes(std::uint64_t bytes) { free_bytes_ = bytes; }
-  // Updates this object from the replica's current state. Call it often. The functions that drive the owner's three
-  // loops call it too.
+  // Updates this object from the replica's current state, such as new damage to the store or a lost leader. Call it
+  // often. on_surveys(), next_repair() and next_comparison() call it too.
   void look(base::Instant now);
   // Must be called before the replica's store is replaced, whether by a repair or for any other reason.
   void on_store_gone();
@@ -73,8 +75,8 @@ class RepairFsm {
   // after each polling round.
   [[nodiscard]] std::map<NodeId, EntryId> log_ends() const;
   [[nodiscard]] base::Duration survey_pause() const;
-  // Returns whether the next polling round should also include the members that only other members' configurations
-  // list, because this member's configuration may be out of date.
+  // Returns whether this member's cluster configuration may be out of date. If so, the caller should also poll the
+  // members that appear in the configurations that other members report.
   [[nodiscard]] bool asks_beyond_configuration() const;
 
   [[nodiscard]] RepairAction next_repair(base::Instant now);
@@ -90,11 +92,12 @@ class RepairFsm {
   [[nodiscard]] ComparisonFsm::Action next_comparison(base::Instant now);
   void on_comparison_answer(base::Instant now, MaybeAnswer answer) { comparison_.on_answer(now, std::move(answer)); }
   void begin_check(base::Instant now);
-  // Starts a comparison of the whole store, unless one has just finished. Call it before a copy of the store leaves
-  // this member.
+  // Starts to verify the whole store against the other members' stores, unless that has just been done. Call it before
+  // handing out a copy of the store, and get the result from is_proven().
   void want_proof(base::Instant now);
-  // Returns the result of want_proof(). It is false if the store is damaged or has had an unresolved difference since
-  // that call, and nullopt while the comparison is still in progress.
+  // Returns whether the store has passed the verification against other members that want_proof() started, or nullopt
+  // while that is in progress. Returns false if the store is damaged, or if its hash has differed from another member's
+  // since that call.
   [[nodiscard]] std::optional<bool> is_proven(base::Instant now);
 
   // Serves a repair request from the member `asker`. If the reply is a Survey, the owner must complete its `report`.
@@ -147,14 +150,16 @@ class RepairFsm {
   bool has_index_ = true;
   StoreRepairFsm store_;
   std::optional<EntryFetch> fetch_;
-  Gap unfetched_;  // The part of the gap that the current fetch has not delivered yet.
+  Gap unfetched_;  // The range of missing log entries that `fetch_` has yet to deliver.
   std::optional<core::Fetched> fetched_;
   std::uint64_t fetched_in_round_ = 0;
   ComparisonFsm comparison_;
   bool has_met_restored_majority_ = false;
-  bool wants_proof_ = false;  // Whether want_proof() was called and the comparison has not delivered its result yet.
-  // Whether there has been an unresolved difference since want_proof(). It stays set because a compaction can remove a
-  // difference from the store, but not from a view that was opened earlier.
+  // True from a call of want_proof() until the whole store has been verified against the other members' stores.
+  bool wants_proof_ = false;
+  // True if this store's hash has differed from another member's at any time since want_proof(). It stays set after the
+  // mismatch disappears, because a compaction may have erased the wrong records while a store snapshot that is being
+  // copied still contains them.
   bool is_doubted_ = false;
   Donor donor_;
   std::vector<Event> events_;

@@ -29,25 +29,27 @@ inline constexpr std::size_t part_count = 4;
 
 inline constexpr std::size_t report_text_bytes_max = 1024;
 
-// The progress of the scrub, or of the comparison with other members.
+// The progress of a periodic background check: either the scrub, which verifies the checksums on disk, or the
+// comparison of the store with other members. A pass is one run over all the data.
 struct PassReport {
-  // The number of the current or last pass, counted from 1 in this process. It is 0 if none has started.
+  // How many runs of this background check the process has started, including the current one.
   std::uint64_t number = 0;
   bool is_running = false;
   std::uint64_t done_bytes = 0;
-  std::uint64_t total_bytes = 0;  // An estimate of the bytes that the whole pass reads.
-  // The time since the last complete pass ended, even if that was in an earlier process. If none has ended yet, it is
-  // the time since the first pass began.
+  std::uint64_t total_bytes = 0;  // An estimate of the bytes that one complete run of this background check reads.
+  // The time since this background check last ran to completion, even if that was before a restart. If it has never
+  // completed, this is the time since it first began.
   std::uint64_t age_seconds = 0;
   bool has_ever_ended = false;
-  std::uint64_t read_bytes_total = 0;  // The bytes that all passes of this process have read.
+  // The bytes that this background check has read since the process started, over all its runs.
+  std::uint64_t read_bytes_total = 0;
   bool operator==(const PassReport&) const = default;
 };
 
 struct Report {
   Condition condition = Condition::whole;
-  // What is damaged and where, as a sentence without a full stop. While the condition is `whole`, it describes the last
-  // damage that was repaired.
+  // What is damaged and where, as a sentence without a full stop. If the member's data is intact now
+  // (Condition::whole), it describes the last damage that was repaired.
   std::string damage;
   std::string remedy;  // What the repair is doing now, or what it is waiting for. Only people read this text.
   RemedyKind remedy_kind = RemedyKind::other;
@@ -59,7 +61,7 @@ struct Report {
   std::uint64_t repairs_total = 0;                      // The number of repairs that this process has made.
   PassReport scrub;
   PassReport comparison;
-  // True if the last comparison had records that no other member could confirm.
+  // True if the last comparison of this member's whole store with other members left some records unconfirmed.
   bool is_last_comparison_partial = false;
   bool operator==(const Report&) const = default;
 };

@@ -48,8 +48,9 @@ void Salvage::judge_vote(const Leftovers& leftovers) {
   for (const auto& [member, entry] : leftovers.acknowledged) {
     if (member != self_ && !survey_.configuration.contains(member)) continue;
     if (entry.index > survey_.committed.index) survey_.committed = entry;
-    // A member that has recorded a missing entry has already accounted for that loss, so it keeps its vote
-    // (docs/decisions/0011).
+    // If this member once acknowledged an entry beyond the end of its log, the log has lost its tail, and perhaps a
+    // vote. The exception is a loss that was already known before this damage and is recorded in `leftovers.missing`.
+    // The vote in the log then stays valid (docs/decisions/0011).
     const bool went_further = member == self_ && is_older(survey_.last, entry);
     if (went_further && !leftovers.missing && !is_installed) survey_.knows_vote = false;
   }
@@ -120,8 +121,8 @@ Index Salvage::rest_upto() const {
   return rest.entries.empty() ? rest.base.index : rest.entries.back().entries.last;
 }
 
-// The new log has no vote. The new cluster has different member ids, so a vote that may have been lost binds nobody
-// there.
+// The returned log records no vote, even if this member had cast one. That cannot lead to a double vote, because the
+// log is used only to force a new cluster, which has different member ids.
 NewLog Salvage::rest() {
   Rest rest = plan_rest();
   NewLog log{{}, rest.base, {}};

@@ -11,7 +11,8 @@
 
 namespace whitewater::repair {
 
-// The other data that a starting member has found when its log is damaged.
+// What a starting member has found in its data directory apart from its damaged log: its identity, its store and its
+// state files.
 struct Leftovers {
   bool has_identity = true;
   Holdings holdings;  // The store that this points to must outlive the Salvage.
@@ -30,12 +31,13 @@ class Salvage {
   // `image` must outlive the Salvage. See Donor's constructor for `first_view`.
   Salvage(NodeId self, log::LogImage& image, const Leftovers& leftovers, std::uint64_t first_view);
 
-  // Returns this member's status report. Its `knows_vote` is false if the store or the record of acknowledgements shows
-  // that the log once went further.
+  // Returns this member's status report for repairs. `knows_vote` is false if the store, or the file that records
+  // acknowledged entries, shows that the log has lost its end. A later vote may have been lost with it.
   [[nodiscard]] const Survey& survey() const { return survey_; }
   [[nodiscard]] const log::SalvagedLog& log() const { return log_; }
   [[nodiscard]] core::HardState hard_state() const { return log_.hard_state.value_or(core::HardState{}); }
-  // Returns whether data that was intact has become unreadable since, which makes survey() out of date.
+  // Returns whether a log entry or store record that was readable when this object was created has failed to read
+  // since. survey() is then out of date.
   [[nodiscard]] bool has_decayed() const { return has_decayed_; }
 
   // Serves a repair request from the member `asker`. If the response is a Survey, the owner must fill in its `report`.

@@ -54,21 +54,24 @@ StoreCopy::Action StoreCopy::open_view(Source& source) {
 
 void StoreCopy::on_backend(std::unique_ptr<kv::Backend> backend) {
   WW_ASSERT(!writer_);
-  // Other stores may supply records that the base has already erased, so the compaction has to run again in the copy.
+  // When other stores fill the gaps of the store that is being copied, they may supply records that it had already
+  // compacted away. Mark the compaction as unfinished, so that it runs again in the new store.
   if (sources_.size() > 1) meta_.compaction_finished = -1;
   writer_ = std::make_unique<kv::SnapshotWriter>(std::move(backend), kv::SnapshotHeader{meta_});
 }
 
-// Returns the highest revision for which `source` supplies no put that a compaction to that revision makes obsolete.
+// Returns the revision up to which the records from `source` arrive fully compacted, that is, without obsolete puts.
 kv::Revision StoreCopy::clean_upto(const Source& source) const {
   const View& view = *source.view;
   if (!view.has_index) return view.meta.compaction_finished;
   return std::max(view.meta.compaction_finished, std::min(meta_.compacted, view.meta.current));
 }
 
-// Returns whether the next records may come from `source`. A store that has compacted may lack two things. It may lack
-// a record that the base's state still needs. It may also lack the tombstone for a put that came from a less compacted
-// store, which would bring that key back to life.
+// Returns whether the records after `position_` may be read from `source`. If `source` has erased compacted records in
+// that range, it is unusable in two cases:
+// - It has compacted further than the store that is being reproduced, so it may lack a record that is still needed.
+// - A less compacted store has already supplied puts. `source` may lack their tombstones, so deleted keys would
+//   reappear.
 bool StoreCopy::may_continue_with(const Source& source) const {
   if (source.is_lost || source.hole_upto > position_) return false;
   if (!source.view) return true;
@@ -165,8 +168,9 @@ void StoreCopy::on_piece(Source& source, kv::RecordPiece piece) {
   waiting_ = std::move(piece.records);
 }
 
-// Removes from `records` the leases and users that the base has erased since, for a `source` that is older than the
-// base. Returns false if it is unknown whether the base still had one of them.
+// `records` come from `source`, whose store is older than the one that is being reproduced. This removes the lease and
+// user records that the log entries between the two stores have erased. Returns false if that is unknown for any
+// record.
 bool StoreCopy::drop_erased_tables(Source& source, std::string& records) {
   std::string kept;
   bool is_known = true;
@@ -205,8 +209,9 @@ StoreCopy::Action StoreCopy::finish(const Surveys& surveys) {
   }
   is_made_ = !term_.is_zero() || meta_.applied.is_zero();
   if (is_made_) return Done{};
-  // The term of the store's last entry is unknown, because the base's member has lost its log. Wait for a new polling
-  // round, since the one in progress when the view was opened may be too old to show the term.
+  // The member whose store was copied has lost its log, so the term of the store's last entry must come from the other
+  // members' status reports. Wait for a polling round that began after the copying did, because older reports may not
+  // cover that entry.
   if (surveys.round < opened_in_round_ + 2) return AwaitSurveys{};
   term_ = surveys.committed_term(meta_.applied).value_or(Term(0));
   is_made_ = !term_.is_zero();

@@ -24,7 +24,8 @@ class StoreCopy {
   struct Done {};
   struct Failed {
     std::string why;
-    bool is_lasting = false;  // Whether a retry with the same stores would fail again.
+    // True if copying the store would fail again as long as the members' stores stay as they are.
+    bool is_lasting = false;
   };
   using Action = std::variant<Ask, OpenBackend, Pause, AwaitSurveys, Done, Failed>;
 
@@ -35,8 +36,8 @@ class StoreCopy {
   [[nodiscard]] Action next(const Surveys& surveys);
   void on_answer(MaybeAnswer answer);
   void on_backend(std::unique_ptr<kv::Backend> backend);
-  // Applies the entry that follows end() to the copy. Call it only after next() has returned Done. next() returns Done
-  // again once the entry is durable.
+  // Applies the next log entry, the one after end(), to the newly built store. Call it only after next() has returned
+  // Done. Then keep calling next(), which returns Done again once the entry is durable.
   void apply(const core::Entry& entry);
   // Returns the finished store, which is durable and has the state at end(). Call it only after next() has returned
   // Done.
@@ -51,8 +52,9 @@ class StoreCopy {
     bool is_lost = false;
     kv::RecordId hole_upto{};
     bool has_given = false;
-    // Whether the copy has tried to fetch the log entries between this store's state and the base's. `changes`
-    // summarizes these entries.
+    // The store of `member` may be at a different log index than the store that is being reproduced. The flag is true
+    // once an attempt was made to fetch the entries in between, and `changes` summarizes what they did to leases and
+    // users.
     bool are_changes_sought = false;
     std::optional<TableChanges> changes{};
   };
@@ -70,9 +72,12 @@ class StoreCopy {
   [[nodiscard]] bool drop_erased_tables(Source& source, std::string& records);
   [[nodiscard]] bool is_proven(const kv::Store& store) const;
 
-  std::vector<Source> sources_;  // The stores to read from. The first is the base, whose state is reproduced.
+  // The members' stores to read from. The first is the one that is being copied, and the others supply the records that
+  // it cannot read.
+  std::vector<Source> sources_;
   Source* asked_ = nullptr;
-  // The fetch of the log entries between the state of `asked_` and that of the base.
+  // Fetches the log entries between the applied indexes of two stores: the one that is being copied, and the one that
+  // is to fill a gap in it (`asked_`).
   std::optional<EntryFetch> changes_fetch_;
   std::size_t silences_ = 0;  // The number of consecutive requests that got no response or a temporary refusal.
   std::uint64_t opened_in_round_ = 0;

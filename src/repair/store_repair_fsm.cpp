@@ -59,8 +59,8 @@ std::vector<NodeId> bases_of(const Surveys& surveys, const StoreNeed& need) {
   return bases;
 }
 
-// Returns the members whose stores can fill the unreadable ranges of `base`'s store. The closest come first, because
-// the fewer entries lie between two stores, the more likely their records can be combined.
+// Returns the members whose stores can fill the unreadable ranges of `base`'s store. Those whose applied index is
+// nearest to `base`'s come first, because their records are the most likely to be compatible.
 std::vector<NodeId> donors_for(const Surveys& surveys, NodeId base) {
   const Survey* holed = surveys.find(base);
   std::vector<NodeId> donors;
@@ -142,8 +142,9 @@ RepairAction StoreRepairFsm::go_on(base::Instant now, const Surveys& surveys, co
     }
   }
   if (!attempt.has_room) {
-    // If space is short, the damaged store is deleted before the copy. That requires a ready majority without this
-    // member, and that the store to be copied has just been read and compared completely.
+    // If the volume has no room for two stores, delete the damaged store before copying another member's. That is safe
+    // only if the other members have a leader and a healthy majority, and the source member has just verified its whole
+    // store.
     const bool is_short = need.has_old_store && need.free_bytes < attempt.store_bytes && attempt.needs_proof;
     if (is_short && attempt.proof == Proof::none) return action::Wait{};
     attempt.has_room = true;
@@ -163,8 +164,9 @@ RepairAction StoreRepairFsm::go_on(base::Instant now, const Surveys& surveys, co
   return finish(now, surveys, need);
 }
 
-// Checks the log and then installs the finished copy, after which the old store is deleted. The old store may be ahead
-// of the new one, so the committed entries after the new store's end must be intact on some member.
+// Installs the newly built store, which deletes the old one. The old store may have applied more entries than the new
+// one, and could be the last copy of their effects. So this first checks that every committed entry after the new
+// store's last one can be read from some member's log.
 RepairAction StoreRepairFsm::finish(base::Instant now, const Surveys& surveys, const StoreNeed& need) {
   Attempt& attempt = *attempt_;
   const EntryId end = attempt.copy->end();
@@ -200,7 +202,8 @@ void StoreRepairFsm::on_answer(MaybeAnswer answer) {
   }
 }
 
-// The DropCopy action is ignored, because the copy has no backend yet and so leaves nothing to delete.
+// fail() returns an action that cleans up the unfinished store. It can be ignored here, because no backend was opened
+// and so there are no files to delete.
 void StoreRepairFsm::on_no_room(base::Instant now, const Surveys& surveys) {
   (void)fail(now, surveys, {"the volume has no room for a new store: free space on it, or enlarge it"});
 }

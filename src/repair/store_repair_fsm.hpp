@@ -17,7 +17,7 @@
 namespace whitewater::repair {
 
 struct StoreNeed {
-  Index from;                  // The new store must include this entry.
+  Index from;  // The store that replaces this member's store must have applied the log at least up to this index.
   EntryId committed;           // The entry up to which this member's log is known to be committed.
   bool has_old_store = false;  // Whether the damaged store still takes up disk space.
   std::uint64_t free_bytes = UINT64_MAX;
@@ -28,14 +28,15 @@ namespace action {
 struct Wait {};  // Tells the owner to wait for the next round of status polling.
 using Pause = StoreCopy::Pause;
 using OpenBackend = StoreCopy::OpenBackend;
-// Tells the owner to destroy `copy`, and to delete the folder that it created for the last OpenBackend.
+// Tells the caller to abandon an unfinished copy of a store. It must destroy `copy`, and delete the folder that it
+// created for that copy's backend.
 struct DropCopy {
   std::unique_ptr<StoreCopy> copy;
 };
 // Tells the owner to delete the damaged store now, because the volume has no room for two stores.
 struct DiscardStore {};
-// Tells the owner to install the new store, which is in the folder of the last OpenBackend. If the replica can no
-// longer use the store, the owner drops it.
+// Tells the caller to replace the replica's store with `store`, whose files are in the folder that the caller created
+// for the OpenBackend action. If the replica rejects `store`, the caller discards it.
 struct Install {
   core::SnapshotPoint point;
   std::unique_ptr<kv::Store> store;
@@ -48,7 +49,8 @@ using RepairAction = std::variant<Ask, action::Wait, action::Pause, action::Open
 
 class StoreRepairFsm {
  public:
-  // Returns the next action. If `need` is nullopt, a copy that is in progress is dropped.
+  // Returns the next step towards an intact store. `need` states what the new store must contain. If it is nullopt, no
+  // new store is needed, and any copying in progress is abandoned.
   [[nodiscard]] RepairAction next(base::Instant now, const Surveys& surveys, const std::optional<StoreNeed>& need);
   void on_answer(MaybeAnswer answer);
   void on_backend(std::unique_ptr<kv::Backend> backend) { attempt_->copy->on_backend(std::move(backend)); }
@@ -62,13 +64,13 @@ class StoreRepairFsm {
   [[nodiscard]] std::uint64_t store_bytes() const { return attempt_ ? attempt_->store_bytes : 0; }
 
  private:
-  // A summary of the store and the log that each member offers. A copy that has failed permanently is retried early if
-  // this changes.
+  // For each member: its id, its store's condition, its store's last index, and the number of intact ranges in its log.
+  // A failure to copy a store that would otherwise recur is retried early when any of these changes.
   using Offers = std::vector<std::tuple<NodeId, StoreState, Index, std::size_t>>;
   struct Failure {
     std::string why;
-    // What the members offered when the copy failed. If it is empty, the failure holds until `until`, whatever they
-    // offer.
+    // The state of the members' stores and logs when the attempt failed. A change of that state allows a retry before
+    // `until`. If it is empty, the retry always waits until `until`.
     Offers offers;
     base::Instant until;
   };
@@ -77,15 +79,15 @@ class StoreRepairFsm {
     std::unique_ptr<StoreCopy> copy;
     std::uint64_t store_bytes = 0;
     bool needs_proof = false;
-    // The polling round in which the attempt began. A Proof that was reported in that round is ignored, because it may
-    // be left over from an earlier run.
+    // The round of status polling in which the copying began. If the source member reports in that round that it has
+    // verified its store, the report is ignored, because it may describe an earlier verification.
     std::uint64_t round = 0;
     Proof proof = Proof::none;
     bool has_room = false;
     std::optional<base::Instant> busy_since{};
     std::optional<EntryFetch> log_check{};
-    // The entries that `log_check` fetches are applied to the copy up to this index, because this member's log does not
-    // hold them.
+    // The new store is brought up to this index by applying the entries that `log_check` fetches, because this member's
+    // own log does not hold them.
     Index apply_upto{};
     bool has_log_failed = false;
   };

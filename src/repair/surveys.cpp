@@ -37,8 +37,8 @@ std::optional<Term> term_before(const Surveys& surveys, EntryId first_of_term) {
   return std::nullopt;
 }
 
-// Returns a run of entries that ends with `last` and is intact on a single member. Another member is used only for the
-// entries that this member lacks.
+// Returns a range of entries that ends with `last`, and one member that has all of them intact. The local log is
+// preferred. A range from a remote member covers only entries that the local log lacks.
 std::optional<Fetch> find_run(const Surveys& surveys, EntryId last) {
   std::optional<Fetch> best;
   Index own_upto;
@@ -130,7 +130,8 @@ EntryId Surveys::whole_end(NodeId member, Index after) const {
   return newest;
 }
 
-// The majority must hold in every configuration that a member reports, because any of them may have committed an entry.
+// A log end qualifies only if the members whose logs are no newer form a majority in every configuration that any
+// member reports. Any of those configurations may have committed an entry.
 std::optional<EntryId> Surveys::end_of_majority(NodeId without) const {
   const auto configurations = configurations_of(*this);
   std::optional<EntryId> oldest;

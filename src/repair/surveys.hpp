@@ -33,8 +33,8 @@ struct Surveys {
   [[nodiscard]] const Survey& own() const { return of.at(self); }
   [[nodiscard]] const Survey* find(NodeId member) const;
 
-  // Returns the term of the entry at `index` in the log that ends with `end`, or nullopt if no member's report shows
-  // it.
+  // Returns the term at `index` in the Raft log whose last entry is `end`. By log matching, `end` determines all
+  // entries before it. Returns nullopt if the entry ranges that the members have reported do not reveal the term.
   [[nodiscard]] std::optional<Term> term_at(EntryId end, Index index) const;
   // Returns the term of the entry at `index`, which must have been committed before this polling round began. Returns
   // nullopt if the reports do not show it.
@@ -45,12 +45,13 @@ struct Surveys {
   [[nodiscard]] boost::system::result<std::vector<Fetch>, Index> plan(Index after, EntryId end) const;
   // Returns the newest entry that any member knows to be committed.
   [[nodiscard]] EntryId newest_committed() const;
-  // Returns the end of the newest log of which `member` holds a part, and whose entries after `after` are all intact on
-  // some member. The reports must include Survey::spans.
+  // Returns the newest entry of `member`'s log up to which the log can be reassembled, which means that every entry
+  // between `after` and it is intact on some member. The status reports must include Survey::spans.
   [[nodiscard]] EntryId whole_end(NodeId member, Index after) const;
 
-  // Returns a log end such that a majority, not counting the member `without`, has no newer log. Any log that is at
-  // least as up to date therefore holds every committed entry.
+  // Returns the oldest last entry that is at least as up to date as the logs of a majority, not counting the member
+  // `without`. A log that ends with it could win an election, so by Raft's election restriction it holds every
+  // committed entry.
   [[nodiscard]] std::optional<EntryId> end_of_majority(NodeId without = {}) const;
   [[nodiscard]] bool have_all_voters_answered() const;
   // Returns the leader if it has a majority of ready members without this member, and otherwise nullopt.
@@ -62,15 +63,16 @@ struct Surveys {
   [[nodiscard]] std::string describe_silent() const;
 };
 
-// EntryFetch requests the entries of a plan from Surveys::plan(), with one request in flight at a time.
+// EntryFetch downloads log entries from the members that have them intact, with one request in flight at a time.
+// Surveys::plan() computes which range to get from which member.
 class EntryFetch {
  public:
   explicit EntryFetch(std::vector<Fetch> plan) : plan_(plan.rbegin(), plan.rend()) {}
 
   [[nodiscard]] bool is_done() const { return plan_.empty(); }
   [[nodiscard]] Ask next() const { return {plan_.back().member, plan_.back().entries}; }
-  // Returns the entries in the response. Returns none if the response does not hold the expected entries, which means
-  // that the plan is out of date.
+  // Returns the log entries in the response to the request from next(). Returns an empty vector if there is no response
+  // or it does not hold the requested entries. The caller must then plan the fetch anew.
   [[nodiscard]] std::vector<core::Entry> on_answer(MaybeAnswer answer);
 
  private:

@@ -15,8 +15,8 @@ void TableChanges::add(const core::Entry& entry) {
   const kv::Actor actor = kv::take_actor(bytes);
   const auto command = kv::decode_command(bytes);
   if (!command) return;
-  // Lease grants are ignored. A grant erases no record, and it does not prove that the lease is new, because it fails
-  // if the id is taken.
+  // Collect the commands that can erase or replace a lease's record. A grant cannot. Nor does it prove that the lease
+  // did not exist before, because a grant for an id that is taken is logged too, and just fails.
   if (const auto* revoke = std::get_if<kv::RevokeLease>(&*command)) {
     add_revoke(*revoke, actor);
   } else if (const auto* renew = std::get_if<kv::RenewLeases>(&*command)) {
@@ -40,8 +40,9 @@ void TableChanges::add_revoke(const kv::RevokeLease& revoke, const kv::Actor& ac
   }
 }
 
-// The order of the commands does not matter, because a record stays unchanged until the first command that affects it.
-// The conditions here mirror those in kv::Store.
+// The order of the log entries passed to add() does not matter here. `record` stays as it is until one of them replaces
+// or erases it, so each can be tested against `record` alone. The conditions mirror those under which kv::Store
+// rewrites a record.
 TableChanges::Fate TableChanges::fate_of(std::string_view record) {
   if (has_standby_step_) return Fate::unknown;
   if (kv::is_standby_record(record)) return Fate::kept;
@@ -66,7 +67,8 @@ TableChanges::Fate TableChanges::fate_of(std::string_view record) {
 }
 
 bool TableChanges::fits_later(const kv::Store& store) const {
-  // A standby or a fenced store may have refused the lease commands, so their effect is unknown.
+  // A cluster that is a standby of another cluster, or was fenced for a failover, refuses commands that change leases.
+  // So it is unknown whether such commands in the log took effect.
   if (store.standby().is_frozen() && !leases_.empty()) return false;
   return !assumes_no_auth_ || !(store.auth().is_enabled() || has_auth_change_);
 }

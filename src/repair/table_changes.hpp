@@ -1,7 +1,7 @@
-// TableChanges summarizes what the log entries between the states of two stores may have done to leases, users, roles
-// and quotas. A key's record stays until a compaction, but a record of these kinds is erased without a trace when it
-// changes or is removed. Only the log therefore shows whether two stores have the same such records in a range. The
-// class does no I/O.
+// A repair may combine the records of two stores that have applied the log up to different indexes. That is simple for
+// keys, whose records stay until a compaction. But the record of a lease, user, role or quota is erased without a trace
+// when it changes or is removed. TableChanges reads the log entries between the two indexes to find out which of those
+// records they have erased. The class does no I/O.
 #pragma once
 
 #include <map>
@@ -20,14 +20,16 @@ class TableChanges {
   // Records the effects of one entry. Entries must be added in log order.
   void add(const core::Entry& entry);
 
-  // Returns whether the entries have kept or erased a record of the earlier store. The result `erased` may rest on an
-  // assumption, which fits_later() checks.
+  // Returns whether a lease, user, role or quota record survives the log entries passed to add(). `record` must come
+  // from a store that has not applied them. For a lease that a client revoked, the function assumes that auth was off
+  // and the revocation succeeded; fits_later() checks that.
   [[nodiscard]] Fate fate_of(std::string_view record);
-  // Returns whether the later store, which was assembled with the help of fate_of(), confirms the assumptions that
-  // fate_of() made.
+  // fate_of() assumes that the lease commands in the log entries passed to add() were not refused. Returns whether
+  // `store`, which has the state after those entries, confirms that.
   [[nodiscard]] bool fits_later(const kv::Store& store) const;
-  // Returns whether the earlier store, whose gaps were filled from the later one, still has every record that the
-  // entries may have erased.
+  // `store` has the state before the log entries passed to add(), but was partly filled from a store that had applied
+  // them. Returns whether it is certain to have every lease, user, role and quota record that those entries may have
+  // erased.
   [[nodiscard]] bool fits_earlier(const kv::Store& store) const;
 
  private:
@@ -35,7 +37,8 @@ class TableChanges {
     bool is_renewed = false;
     bool is_marked = false;
     bool is_revoked = false;
-    // Whether a client requested a revocation. The store may have refused it if auth is enabled.
+    // Whether a client asked to revoke this lease. With auth enabled, the request may have been denied, so the lease
+    // may still exist.
     bool is_revoked_by_client = false;
     std::vector<std::uint64_t> expiry_marks;
     std::vector<kv::Lease> checkpoints;
