@@ -10,8 +10,8 @@ constexpr std::size_t window_cost_max = 256UL << 20;
 constexpr base::Duration wide_queueing_delay = base::milliseconds(10);
 constexpr base::Duration round_trip_lifetime = base::seconds(1);
 constexpr base::Duration applied_period = base::milliseconds(250);
-// The clients of other members count as low-volume if their cost, times this factor, is below the cost of this member's
-// clients.
+// The clients of other members count as low-volume if they write less than 1/`modest_part` as much as this member's
+// clients do.
 constexpr std::size_t modest_part = 8;
 
 }  // namespace
@@ -22,8 +22,8 @@ void AdmissionWindow::on_full(base::Instant now) {
 }
 
 void AdmissionWindow::on_modest_client(base::Instant now) {
-  // When the window turns narrow, restart it from its minimum size. The queue is short while it grows again, so the
-  // true round-trip time can be measured.
+  // When a low-volume client first appears, drop the limit on work in flight (`size_`) to its minimum. Few requests
+  // queue in the log while the limit grows again, so their latency shows the true round-trip time.
   if (!narrow_until_) {
     size_ = narrow_cost_min;
     measurement_.reset();
@@ -39,9 +39,9 @@ void AdmissionWindow::on_applied(base::Instant now, std::size_t own_cost, std::s
   if (period.others_cost > 0 && period.others_cost * modest_part < period.own_cost) on_modest_client(now);
 }
 
-// Updates the estimate of the round-trip time. The estimate rises only from latencies measured with a short queue,
-// because others include queueing time. If the round trip really grows, the window shrinks until the queue is that
-// short.
+// Updates the estimate of a request's latency without queueing. Any sample may lower it. Only samples taken with little
+// work in flight may raise it, because the others include queueing time. If the latency really rises, the limit on work
+// in flight shrinks until such samples occur.
 void AdmissionWindow::note_latency(base::Instant now, base::Duration latency, std::size_t under_way) {
   round_trip_ = std::min(latency, round_trip_.value_or(latency));
   if (under_way <= narrow_cost_min || size_ == size_min())
@@ -66,7 +66,7 @@ void AdmissionWindow::on_done(base::Instant now, std::size_t cost, base::Duratio
   if (elapsed <= target) return;
   const double share = static_cast<double>(target.count()) / static_cast<double>(elapsed.count());
   const auto fitting = static_cast<std::size_t>(static_cast<double>(measurement_->done_cost) * share);
-  // The window shrinks by at most half per measurement, so that a single disk stall does not collapse it.
+  // The limit on work in flight shrinks by at most half at a time, so that a single disk stall does not collapse it.
   size_ = std::clamp(std::max(fitting, size_ / 2), size_min(), window_cost_max);
   measurement_.reset();
 }
