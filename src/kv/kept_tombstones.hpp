@@ -25,8 +25,8 @@ class KeptTombstones {
   [[nodiscard]] std::vector<RecordId> obsolete(Revision compacted, std::size_t count_max) const;
   // Removes `ids` after the backend has erased them. They must be a result of obsolete().
   void forget(std::span<const RecordId> ids);
-  // Removes all tombstones whose revision is below `compacted`, after the backend has erased them. The running time
-  // does not depend on the number of tombstones, because that number may come unverified from an index image.
+  // Removes all tombstones whose revision is below `compacted`, after the backend has erased them. It does not visit
+  // them one by one, because their count may have been read from disk, and a corrupt count could be huge.
   void forget_below(Revision compacted);
 
   // Returns the revision of the newest tombstone, or zero if there are no tombstones.

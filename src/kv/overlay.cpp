@@ -13,8 +13,8 @@ namespace {
 
 constexpr std::size_t run_tombstones_max = 1024;
 
-// Removes the records that the same group both writes and erases from `writes` and `erases`. An erased id that is not
-// older than the group's first write must belong to a record of this group.
+// If a record is in both `writes` and `erases`, removes it from both, because the backend never needs to see it. Ids
+// only grow, so every erased id from the first id in `writes` on must be such a record.
 void drop_short_lived(std::vector<RecordWrite>& writes, std::vector<RecordId>& erases) {
   if (writes.empty() || erases.empty()) return;
   std::sort(erases.begin(), erases.end());

@@ -23,15 +23,16 @@ class RecordOverlay {
 
   // Adds a record. `id` must be newer than every record so far.
   void add(RecordId id, std::string bytes);
-  // Adds a tombstone for `key`. `id` must be newer than every record so far. The overlay stores only a pointer to
-  // `key`. That is safe because the index keeps the key until a compaction of this revision has reached the backend.
+  // Adds a tombstone for `key`. `id` must be newer than every record so far. Only a pointer to `key` is stored until
+  // the tombstone is written to the backend. The pointer stays valid, because only a compaction frees an index entry,
+  // and it waits for that write.
   void add_tombstone(RecordId id, const IndexEntry& key);
   // Schedules the record `id` to be erased when the current log entry is written to the backend. It must be a non-key
   // record, such as a lease, and may be in the overlay or in the backend.
   void erase(RecordId id);
-  // Prevents the current log entry from being written as a bulk write, which requires exactly one complete revision.
-  // Call it after the last record of an entry that does not meet that requirement. The size of such an entry must be
-  // bounded.
+  // Makes the current log entry go to the backend as one ordinary write, so the entry must be small enough for that.
+  // Call it after the entry's last record if the records are not exactly one complete revision. A bulk write, which
+  // writes a large entry in parts, cannot handle such an entry.
   void forbid_bulk_write() { applying_.changes_keys = false; }
   // Returns the sum of the digests of the records that were added and erased since the last end_entry().
   [[nodiscard]] std::uint64_t entry_digest() const { return applying_.digest; }
@@ -54,24 +55,25 @@ class RecordOverlay {
   // false.
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const;
 
-  // Moves one group of complete log entries, up to the index `durable`, into the backend. If an entry is larger than a
-  // group, it moves one part of that entry. Returns true if more can be moved immediately, and false if nothing is left
-  // or the backend is not ready.
+  // Writes the oldest log entries that are still only in memory to the backend, up to the index `durable`. One call
+  // writes as many complete entries as `limits` allows, or one part of a larger entry. Returns true if more can be
+  // written immediately, and false if nothing is left or the backend is not ready.
   //
-  // In `may_refuse` mode, the group is written on the backend's write thread if there is one. The group then stays in
-  // the overlay until the next call.
+  // In `may_refuse` mode, the write runs on the backend's write thread if there is one. The entries then stay in memory
+  // until the next call.
   bool persist_some(Index durable, WriteMode mode, GroupLimits limits);
   // Waits for the background write that persist_some() may have started, so that the backend is free for other uses.
   // Returns true if there was such a write and it succeeded.
   bool finish_write();
   // Returns true while a large entry is being written in parts. The backend accepts no other write during that time.
   [[nodiscard]] bool is_in_bulk_write() const { return bulk_ != nullptr; }
-  // Returns true if at least `entries` log entries or at least `bytes` bytes are waiting for the backend. The group
-  // that is currently being written is not counted.
+  // Returns true if at least `entries` applied log entries, or at least `bytes` bytes of them, still have to be written
+  // to the backend. Entries that a background write is already writing are not counted.
   [[nodiscard]] bool has_waiting(std::size_t entries, std::size_t bytes) const {
     return entries_.size() - group_.entry_count >= entries || bytes_ - group_.memory_bytes >= bytes;
   }
-  // Returns the memory that the pending entries use, excluding an entry whose bulk write is in progress.
+  // Returns the memory used by the applied log entries that are not in the backend yet. A large entry that is currently
+  // being written in parts is not counted.
   [[nodiscard]] std::size_t bytes() const { return bytes_ - (bulk_ ? entries_.front().memory_bytes : 0); }
 
  private:
@@ -79,15 +81,15 @@ class RecordOverlay {
 
   // Holds either a single encoded record, or a series of tombstones with consecutive ids.
   struct Run {
-    RecordId id;  // The id of the run's first record.
+    RecordId id;  // The id of the record in `bytes`, or of the first tombstone in `deleted`.
     std::string bytes;
     std::vector<const IndexEntry*> deleted;
 
     [[nodiscard]] std::uint32_t count() const {
       return deleted.empty() ? 1 : static_cast<std::uint32_t>(deleted.size());
     }
-    // Returns the record at `position` in the run. A tombstone is encoded into `buffer`, and the result then points
-    // into that buffer.
+    // Returns the record with the sub revision `id.sub + position`. If it is a tombstone, it is encoded into `buffer`,
+    // and the result points into that buffer.
     [[nodiscard]] RecordWrite record(std::uint32_t position, std::string& buffer) const;
   };
   struct PendingEntry {
@@ -104,8 +106,8 @@ class RecordOverlay {
       return changes_keys && (record_count > limits.records || record_bytes > limits.bytes);
     }
   };
-  // The oldest pending entries, converted into one write for the backend. `writes` points into the runs of those
-  // entries.
+  // The oldest log entries in `entries_`, combined into one write for the backend. `writes` does not own the records'
+  // bytes, but points into `runs_` and `tombstones`.
   struct Group {
     std::vector<RecordWrite> writes;
     std::vector<RecordId> erases;
@@ -118,7 +120,7 @@ class RecordOverlay {
   void read_persisted(std::span<const RecordId> ids, Caching caching, const RecordSource::Visit& visit) const;
   void begin_run(RecordId id, std::string bytes);
   void note_record(RecordId id, std::size_t record_bytes, std::size_t memory_bytes);
-  // Returns the last run that starts at or before `id`, or the first run if there is none.
+  // Returns the last element of `runs_` whose first record id is at most `id`, or the first element if there is none.
   [[nodiscard]] std::deque<Run>::const_iterator run_at(RecordId id) const;
   void visit_after(RecordId after, const Visit& visit) const;
   [[nodiscard]] StoreMeta meta_of(const PendingEntry& entry) const;
@@ -131,13 +133,15 @@ class RecordOverlay {
 
   Backend& backend_;
   std::shared_ptr<const RecordSource> persisted_;
-  std::deque<Run> runs_;              // All records of the overlay, in ascending order of id.
-  std::deque<PendingEntry> entries_;  // The fully applied log entries. Their runs form a prefix of runs_.
-  // The log entry that is being applied. The runs at the end of runs_ that no finished entry owns belong to it.
+  std::deque<Run> runs_;  // The applied records that are not in the backend yet, in ascending order of id.
+  // The fully applied log entries that are not in the backend yet, oldest first. Their records are at the front of
+  // `runs_`.
+  std::deque<PendingEntry> entries_;
+  // The log entry that is being applied. Its records are in the last `applying_.run_count` elements of `runs_`.
   PendingEntry applying_;
   std::size_t bytes_ = 0;
   mutable std::size_t records_to_cache_ = 0;
-  Group group_;  // The group that is currently being written to the backend, if any.
+  Group group_;  // The log entries that are currently being written to the backend as one batch, if any.
   // The background write of group_. It is declared after the data that it reads, so that it is destroyed first.
   std::unique_ptr<BackgroundWrite> write_;
   std::unique_ptr<BulkWrite> bulk_;  // The bulk write of entries_.front(), if one is in progress.

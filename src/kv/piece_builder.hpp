@@ -19,19 +19,19 @@ class PieceBuilder {
   // `after`, `upto` and `bytes_max` are the arguments of Remains::read. `meta` must outlive the builder.
   PieceBuilder(const StoreMeta& meta, RecordId after, RecordId upto, std::size_t bytes_max);
 
-  // Adds the next record, whose id must be after position(). Returns false if the piece has ended, either before this
-  // record or with it.
+  // Adds a record, whose id must be after position(), to the RecordPiece that is being built. Returns false if the
+  // RecordPiece takes no more records. This record may or may not have been included in that case.
   bool add(RecordId id, std::string_view bytes);
-  // Advances position() to `id`. The caller asserts that there are no further records up to and including `id`.
+  // Declares that the store has no records between the last one added and `id`, inclusive. position() then advances to
+  // `id`.
   void skip_to(RecordId id);
-  // Marks the ids in (position(), last] as unreadable, and ends the piece.
+  // Reports that the records with ids in (position(), last] cannot be read. No record can be added afterwards.
   void end_with_hole(RecordId last);
 
-  // Returns the id up to which the piece contains every record.
+  // Returns the record id up to which every record of the requested range has been added.
   [[nodiscard]] RecordId position() const { return piece_.upto; }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
-  // Returns the reason why add() rejected a record as invalid and ended the piece with a hole. Returns null if it
-  // rejected none.
+  // Returns what was wrong with the record that add() rejected as invalid, or null if add() has rejected none.
   [[nodiscard]] const char* problem() const { return problem_; }
   [[nodiscard]] RecordPiece take();
 

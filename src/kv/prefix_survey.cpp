@@ -11,8 +11,8 @@ namespace whitewater::kv {
 namespace {
 
 constexpr double dominant_share = 0.9;
-// For a key with a longer history, only about this many records are sampled and the rest is extrapolated, so that one
-// key cannot stall the reactor thread.
+// The approximate limit on the versions of one key that are examined to measure the size of its history. If a key has
+// more, the size is extrapolated from a sample, so that one key cannot stall the event loop.
 constexpr std::size_t measured_marks_max = 1024;
 
 // Returns the usage of one record, based on the rounded size of its value. The index keeps only that rounded size for
@@ -69,14 +69,16 @@ PrefixTally PrefixSurvey::tally_of(const IndexEntry& entry, WorkBudget& budget) 
   return tally;
 }
 
-// Returns the scores for size, growth and load. The growth includes the record header of each key, so that many keys
-// with empty values also count.
+// Returns the numbers by which a key prefix is ranked: its stored bytes, the bytes that it has gained during
+// `order_.window`, and its request load. The gain includes each key's record header, so that many new keys with empty
+// values also count.
 PrefixSurvey::Scores PrefixSurvey::scores_of(const PrefixTally& tally) const {
   constexpr auto head_bytes = static_cast<std::int64_t>(record_size_bytes(false, 0, 0));
   const double minutes = std::chrono::duration<double, std::ratio<60>>(order_.window).count();
   const double writes_per_minute = minutes > 0 ? static_cast<double>(tally.writes) / minutes : 0;
-  // Use the larger of the write requests and the stored records per minute. One request may store many records, and an
-  // expiring lease stores records without any request.
+  // Estimate a prefix's write load as its write requests per minute or its new records per minute, whichever is higher.
+  // Requests alone would be too low, because one request may write many records, and an expiring lease writes records
+  // without any request.
   CallLoad load = tally.per_minute;
   load.tried_writes = std::max(load.tried_writes, static_cast<std::uint64_t>(std::ceil(writes_per_minute)));
   return {static_cast<double>(tally.stored_bytes),

@@ -60,8 +60,10 @@ class PrefixSurvey {
   SurveyOrder order_;
   std::size_t next_load_ = 0;
   std::string cursor_;
-  std::string path_;  // The longest prefix whose keys are still being counted. It belongs to folders_.back().
-  std::vector<Folder> folders_;  // The nested prefixes whose keys are still being counted, from shortest to longest.
+  // The longest key prefix that the scan of the index is currently inside. `folders_.back()` holds its totals.
+  std::string path_;
+  // The totals of all nested key prefixes that the scan of the index is currently inside, from shortest to longest.
+  std::vector<Folder> folders_;
   std::array<std::vector<PrefixRow>, 3> rankings_;
 };
 

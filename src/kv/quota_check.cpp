@@ -49,8 +49,9 @@ bool QuotaCheck::check_some(WorkBudget& budget) {
   return true;
 }
 
-// Subtracts the keys that the entry deletes from `growth`, and stops as soon as the quota is no longer exceeded.
-// Returns false if the budget ran out first. The cursor never moves back, so a key in two deleted ranges counts once.
+// Reduces `growth` by the keys under its quota that the log entry deletes, and stops as soon as the quota is no longer
+// exceeded. Returns false if `budget` ran out first. Keys are visited in one ascending pass, so a key in two deleted
+// ranges counts once.
 bool QuotaCheck::subtract_deletes(Growth& growth, WorkBudget& budget) {
   const std::string& prefix = growth.entry->quota.prefix;
   for (const KeySpan& span : deletes_) {

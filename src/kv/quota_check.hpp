@@ -22,16 +22,16 @@ class QuotaCheck {
   // `quotas` and `index` must not change until the check has finished.
   QuotaCheck(QuotaTable& quotas, const KeyIndex& index) : quotas_(quotas), index_(index) {}
 
-  // Adds a write to the check. Add all writes in their order before calling check_some(). The requests must outlive
-  // this object.
+  // Adds a write to those that are checked against the quotas. Add all writes of the log entry, in order, before
+  // calling check_some(). The requests must outlive this object.
   void add(const PutRequest& put);
   void add(const DeleteRangeRequest& erase);
   // Continues the check, and returns false if the budget ran out before it finished. After the check has finished,
   // further calls read neither the quotas nor the index.
   [[nodiscard]] bool check_some(WorkBudget& budget);
-  // Returns the quota that the writes would exceed, if any, once check_some() has returned true. If they exceed
-  // several, it takes the first put key that is under an exceeded quota, and returns that key's exceeded quota with the
-  // longest prefix.
+  // Returns the quota that the writes would exceed, if any. It is valid once check_some() has returned true. Quotas are
+  // checked in the order of the puts, and for each put from the longest prefix to the shortest. The first exceeded one
+  // is returned.
   [[nodiscard]] const std::optional<OverQuota>& refusal() const { return refusal_; }
 
  private:
@@ -46,8 +46,9 @@ class QuotaCheck {
 
   QuotaTable& quotas_;
   const KeyIndex& index_;
-  std::map<std::string_view, KeyUsage> put_keys_;  // The keys that are put, each with its usage after its last put.
-  std::vector<KeySpan> deletes_;                   // The deleted key ranges, sorted by their first key.
+  // The keys that are put, each with the amount that it will count against a quota after its last put.
+  std::map<std::string_view, KeyUsage> put_keys_;
+  std::vector<KeySpan> deletes_;  // The deleted key ranges, sorted by their first key.
   std::vector<Growth> growths_;
   std::size_t next_ = 0;  // The index in `growths_` of the next quota to check.
   std::string cursor_;    // The deleted keys before this key have already been subtracted from `growths_[next_]`.

@@ -20,8 +20,8 @@ KeyUsage count_all(const KeyIndex& index, const std::string& prefix) {
   return count.used();
 }
 
-// Returns a digest of a quota's usage. The function is linear, so the table's digest can follow a change in usage with
-// one addition. The factors are odd.
+// Returns a digest of a quota's usage. It is linear, so that QuotaTable can update its digest by adding the digest of a
+// change. The factors are odd, so that the multiplication modulo 2^64 maps different counts to different results.
 std::uint64_t use_digest(KeyUsage used) {
   return static_cast<std::uint64_t>(used.keys) * 0xd6e8feb86659fd93ULL +
          static_cast<std::uint64_t>(used.bytes) * 0xa0761d6478bd642fULL;
@@ -53,8 +53,9 @@ const QuotaTable::Entry* QuotaTable::find(std::string_view prefix) const {
   return found != entries_.end() && found->quota.prefix == prefix ? &*found : nullptr;
 }
 
-// The search starts at the last quota that does not sort after `key`, and follows the `outer` links. This finds every
-// match, because any quota prefix that matches `key` is also a prefix of that quota's prefix.
+// Returns the quota with the longest prefix that matches `key`, or null. The last quota that sorts at or before `key`
+// is either that match or is nested inside it. So the search starts there and moves outwards through the enclosing
+// quotas.
 QuotaTable::Entry* QuotaTable::innermost(std::string_view key) {
   const auto after = std::ranges::upper_bound(entries_, key, {}, prefix_of);
   Entry* entry = after == entries_.begin() ? nullptr : &*std::prev(after);

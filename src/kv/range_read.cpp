@@ -166,7 +166,8 @@ std::optional<ErrorCode> RangeRead::read_one(const ReadView& view, WorkBudget& b
     if (!limits_.leaves_values) read_located(view);
     return std::nullopt;
   }
-  // The estimate is never too high, so a value that is too large can be refused without reading it.
+  // Refuse a value that exceeds the response size limit without reading it. This is safe because estimate_pair_bytes()
+  // never overestimates.
   const std::size_t pair_bytes = estimate_pair_bytes(*entry, *mark, true);
   if (pair_bytes > limits_.total_bytes) return ErrorCode::response_too_large;
   if (limits_.leaves_values) {
@@ -202,11 +203,12 @@ void RangeRead::read_in_order(const ReadView& view, WorkBudget& budget) {
   if (is_scanned || response_.more) phase_ = Phase::done;
 }
 
-// Appends the pair's metadata and record id to `located_`. Returns the number of bytes that the pair adds to the
-// current step's result.
+// Appends the metadata and record id of one key-value pair to `located_`, without reading its value. Returns the
+// approximate number of bytes that the pair adds to the response.
 std::size_t RangeRead::locate(const ReadView& view, const IndexEntry& entry, RecordId id, WorkBudget& budget) {
   PairHead head = view.head_of(entry, id, budget);
-  // Charge the budget for the value now, because the code that reads it later does not yield either.
+  // The value is read later, all at once and without a work budget. Charge for it now, so that one step does not select
+  // more values than can be read quickly.
   if (!request_.keys_only) budget.on_record_read(head.value_bytes);
   if (request_.keys_only) head.value_bytes = 0;
   located_.push_back({head, id});

@@ -21,13 +21,13 @@ namespace whitewater::kv {
 struct PieceLimits {
   // One piece (one step of a range read) does about as much work as reading this many records.
   std::size_t keys = 1000;
-  // One piece ends soon after it has read this many bytes.
+  // One step of a range read ends soon after it has read this many bytes.
   std::size_t bytes = 512UL << 10;
   // The limit on the in-memory size of all pairs that are held for the response.
   std::size_t total_bytes = 64UL << 20;
   Caching caching = Caching::fill;
-  // If true, a read of one key or of a range in key order does not load the pairs. Each piece only lists them in
-  // RangeRead::located(), and the caller reads the values if it needs them.
+  // If true, a read of one key, or of a range in key order, does not load any values. Each step only lists the matching
+  // keys and their record ids in RangeRead::located(), and the caller reads the values if it needs them.
   bool leaves_values = false;
 };
 

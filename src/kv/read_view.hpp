@@ -35,12 +35,13 @@ class ReadView {
     const KeyValue pair = read(id, budget);
     return {pair.create_revision, pair.version};
   }
-  // Returns the pair that the put `id` wrote, without its value. The record is read unless it is the key's newest. The
-  // returned key points into `entry`.
+  // Returns the key-value pair of the put record `id`, without its value. For the key's newest version it comes from
+  // the index, and for an older version the record has to be read. The returned key points into `entry`.
   [[nodiscard]] PairHead head_of(const IndexEntry& entry, RecordId id, WorkBudget& budget) const;
 
   struct CompareProgress {
-    std::string cursor;  // The next key to examine. The caller initializes it to the compare's key.
+    // The next key to examine in the range of a transaction's Compare. The caller initializes it to Compare::key.
+    std::string cursor;
     bool has_keys = false;
   };
   // Evaluates a compare of a transaction, which succeeds only if it is true for every key in its range. Returns nullopt

@@ -22,8 +22,8 @@ IndexEntry* RecentKeys::find(std::string_view key) const {
   return nullptr;
 }
 
-// The first loop prefetches the buckets that the second loop reads. The second loop prefetches the entries that the
-// caller will read.
+// Prefetches in two passes, so that the CPU cache misses of all keys overlap. The first pass prefetches each key's hash
+// bucket. The second reads the buckets and prefetches the index entries that they point to.
 RecentKeys::Entries RecentKeys::prefetch(std::span<const std::string_view> keys) const {
   if (buckets_.empty()) return {};
   boost::container::static_vector<Place, prefetched_max> places;

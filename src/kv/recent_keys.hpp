@@ -48,7 +48,7 @@ class RecentKeys {
   };
   [[nodiscard]] Place place_of(std::string_view key) const;
 
-  // The number of buckets is a power of two. It stays zero as long as keys are only created.
+  // The hash table, whose size is a power of two. It is not allocated until an existing key is first looked up.
   std::vector<Bucket> buckets_;
 };
 

@@ -107,10 +107,11 @@ struct StoreMeta {
   // The cluster's feature level. Format 1 of the meta record lacks this field, and is written as long as the level is 0
   // and `are_peers_closed` is false.
   Level level = 0;
-  // The number of lease, user, role, quota and standby records written at revision `current`. It determines the sub
-  // revision of the next such record.
+  // The number of lease, user, role, quota and standby records written at revision `current`. The next such record gets
+  // the sub revision `record_sub_lease + lease_changes`.
   std::uint32_t lease_changes = 0;
-  // Whether members refuse plain-text connections from each other. Format 3 is written only while this is true.
+  // Whether members refuse plain-text connections from each other. On disk, a true value is expressed by encoding this
+  // struct with format version 3.
   bool are_peers_closed = false;
   bool operator==(const StoreMeta&) const = default;
 

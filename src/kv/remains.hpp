@@ -27,8 +27,8 @@ struct RecordPiece {
   // The records in ascending order, encoded as in a snapshot chunk. Each is u64 main, u32 sub, blob.
   std::string records;
   RecordId upto;
-  // If the ids in (upto, hole_upto] cannot be read, this is the end of that unreadable range (a hole). Otherwise it is
-  // zero. A hole may hide any number of records.
+  // If reading stopped at damaged data, this is the highest record id that the damage may affect. Any number of records
+  // may be lost between the last complete id, `upto`, and this one. It is zero if no damage was met.
   RecordId hole_upto;
   bool operator==(const RecordPiece&) const = default;
 };

@@ -98,8 +98,8 @@ class SnapshotReader {
   [[nodiscard]] std::optional<SnapshotChunk> next_chunk(std::size_t bytes_max);
   // Returns the id of the last record that was put into a chunk, or RecordId{} before the first chunk.
   [[nodiscard]] RecordId position() const { return encoder_.position(); }
-  // Makes the next chunk start after the record `after`. RecordId{} restarts from the beginning. Fails with
-  // `out_of_order` if `after` is beyond every record that was read so far.
+  // Makes next_chunk() continue after the record `after`, so that part of the snapshot can be sent again. RecordId{}
+  // restarts from the beginning. Fails with `out_of_order` if `after` is beyond every record that was read so far.
   base::Result<void> seek(RecordId after);
   // Returns the record count and checksum of the whole snapshot, or nullopt until the last record has been read. For an
   // empty snapshot, they are available after the first call of next_chunk().
@@ -140,8 +140,8 @@ class SnapshotWriter {
   // - malformed: The records are inconsistent, for example the leases do not match the keys.
   // - too_many_requests: The backend is busy. Retry later.
   base::Result<void> begin_finish(const SnapshotTotal& total);
-  // Like begin_finish(total), but without comparing the total. It is for a caller that already knows that all records
-  // have arrived.
+  // Turns the received records into a store, like the overload above, but does not verify their count and checksum. It
+  // is for a caller that already knows that all records have arrived.
   base::Result<void> begin_finish();
   // Returns whether the new store is durable. Poll it after begin_finish(), because it also starts a flush that the
   // backend has postponed. It stays false while the disk accepts no writes, so the owner needs a timeout.

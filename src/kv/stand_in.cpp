@@ -12,8 +12,9 @@ namespace {
 
 using VisitWhile = std::function<bool(RecordId, std::string_view)>;
 
-// The view of a placeholder store. Reading it throws, because an empty store that claims an applied index must never
-// reach a backup or another member.
+// The BackendView of the empty placeholder that a member uses when its real store does not open. Reading records throws
+// StoreDamage. Otherwise a backup or another member would receive an empty store as the valid state at the applied
+// index.
 class StandInView final : public BackendView {
  public:
   explicit StandInView(StoreMeta meta) : meta_(std::move(meta)) {}

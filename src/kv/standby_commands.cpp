@@ -34,9 +34,11 @@ bool takes_tables(const StandbyState& state, MirrorTables::Cause cause) {
 
 }  // namespace
 
-// Returns the error for a command that a standby or a fenced cluster must refuse. A fence allows the same commands as
-// etcd's CORRUPT alarm. Quota changes are refused during a load, because a quota record would end a revision that is
-// only partly loaded.
+// Returns the error for a command that is not allowed because this cluster is a standby, or because a standby has
+// fenced it (blocked its writes). A fenced cluster allows the same commands as etcd under a CORRUPT alarm.
+//
+// Quota changes are refused while a standby copies its source cluster's data. A quota record sorts after all key
+// records of its revision, so the rest of a partly copied revision could no longer be added.
 std::optional<ErrorCode> StandbyCommands::refusal_while_frozen(const Command& command) const {
   if (is_one_of<RaiseLevel, ClosePeers, StandbyCommand>(command)) return std::nullopt;
   if (is_one_of<ChangeQuota>(command) && !standby().is_loading) return std::nullopt;
@@ -85,8 +87,9 @@ CommandResponse StandbyCommands::take_step(const MirrorTables& step) {
   if (!takes_tables(standby(), step.cause)) return ErrorCode::out_of_step;
   for (const std::string& record : step.set) tables_.set_mirrored(record);
   for (const std::string& record : step.removed) tables_.remove_mirrored(record);
-  // During a load, this step must always end the current revision. If it has written no record, rewrite the standby
-  // record to do so.
+  // While the standby copies its source cluster's data, this step must always move position() past the key records of
+  // the current revision. Writing any lease, auth or standby record does that. If the step has written none, write the
+  // unchanged standby state again.
   if (state_.lease_changes == 0 && standby().is_loading) write_standby(standby());
   return Done{state_.current};
 }
@@ -148,8 +151,8 @@ CommandResponse StandbyCommands::take_step(const ChangePhase& step) {
   if (is_switch || is_forced) state.revision = state_.current;
   if (step.phase == StandbyPhase::holding || is_forced) ++state.attempts;
   if (step.phase == StandbyPhase::holding || !step.reason.empty()) state.reason = step.reason;
-  // A source whose history has diverged may be serving other clients by now, so it is never fenced. A forced promotion
-  // then goes directly to `promoted`.
+  // After a forced promotion, the phase `forced` means that writes to the old source cluster must still be blocked.
+  // Skip that phase if the source's history has diverged, because that cluster may be serving other clients by now.
   state.phase = is_forced && state.phase == StandbyPhase::diverged ? StandbyPhase::promoted : step.phase;
   if (is_forced) {
     state.is_loading = false;

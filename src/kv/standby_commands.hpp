@@ -1,5 +1,6 @@
-// StandbyCommands applies the commands of a standby cluster and the fence command at its source (standby_steps.hpp). It
-// also decides which other commands a standby or a fenced source refuses. The Store owns it. It does no I/O of its own.
+// StandbyCommands applies the commands with which a standby cluster replicates another cluster, its source
+// (standby_steps.hpp). In the source, it applies the command that blocks writes before the standby takes over. It also
+// decides which other commands either cluster must refuse. The Store owns it. It does no I/O of its own.
 #pragma once
 
 #include "kv/backend.hpp"
@@ -14,8 +15,8 @@ class KeySpace {
   virtual ~KeySpace() = default;
   [[nodiscard]] virtual WriteTxn begin_write() = 0;
   virtual CommandResponse compact(Revision revision) = 0;
-  // Compacts the store at `revision`, and immediately stops watches from reading earlier records, because those records
-  // are an incomplete history.
+  // Compacts the store at `revision`, and immediately stops watches from reading earlier records. It is for a standby
+  // whose history before `revision` has gaps, so that a watch would silently miss events.
   virtual void skip_history_upto(Revision revision) = 0;
 };
 
@@ -26,8 +27,8 @@ class StandbyCommands {
                   KeySpace& keys)
       : indexes_(indexes), overlay_(overlay), state_(state), tables_(tables), keys_(keys) {}
 
-  // Recovers position() if the store was closed while it was loading its source's data. It is called when the store
-  // opens.
+  // Finds the id of the last record that this standby has copied from the cluster that it replicates, so that an
+  // interrupted copy can resume there. It is called when the store opens.
   void find_last_loaded(Backend& backend);
   [[nodiscard]] Execution execute(const StandbyCommand& command);
   [[nodiscard]] std::optional<ErrorCode> refusal_while_frozen(const Command& command) const;

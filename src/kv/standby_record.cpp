@@ -6,7 +6,8 @@ namespace whitewater::kv {
 namespace {
 
 constexpr std::uint8_t standby_record_kind = 8;
-// Stores and logs hold these bytes at the end of a reason, so they are part of the format and must not be reworded.
+// StandbyState::promotion() looks for this text at the end of StandbyState::reason. Existing stores and logs contain
+// it, so it is part of the on-disk format and must not be reworded.
 constexpr std::string_view forced_then_fenced_marker = ". The source has come back, and was fenced";
 
 struct StandbyFlag {

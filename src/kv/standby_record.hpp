@@ -1,6 +1,7 @@
-// The standby record holds the cluster's state as a standby, and as the source of a standby (docs/decisions/0025). It
-// is a single record that gets its id in the same way as a lease record (record.hpp). A cluster that has never been a
-// standby or a source has no such record. This file only encodes and decodes; StandbyCommands implements the rules.
+// A standby is a cluster that replicates another cluster, its source (docs/decisions/0025). On both sides, the store
+// keeps the state of this relationship in a single standby record, whose id is assigned like that of a lease record
+// (record.hpp). The record does not exist until that state first changes. This file only encodes and decodes;
+// StandbyCommands implements the rules.
 //
 // Layout: u8 kind (8), u8 phase, u8 flags (1 is_loading, 2 was_whole, 4 forwards), the source's u64 cluster, u64 index
 // and u64 revision, u32 restarts, u64 load_revision, blob load_reason, u32 attempts, u64 revision, blob reason. The
@@ -20,30 +21,40 @@ namespace whitewater::kv {
 enum class StandbyPhase : std::uint8_t {
   none,
   following,
-  holding,   // A promotion has begun. Writes wait, and the source may already be fenced.
-  fenced,    // The source has confirmed the fence.
-  undoing,   // The promotion was abandoned, but its fence may still be raised at the source.
-  diverged,  // The source's history differs from this store's.
-  forced,    // The standby was promoted without a fence. The source will be fenced if it comes back.
+  // The standby has begun to take over from its source cluster, and client writes wait. The source may already have
+  // been told to refuse writes.
+  holding,
+  fenced,    // The source cluster has confirmed that it refuses writes, so the standby can take over.
+  undoing,   // The standby has abandoned its takeover, but may still have to unblock writes in the source cluster.
+  diverged,  // The cluster that this standby replicates now has a different history, for example after a restore.
+  // The standby took over without blocking writes in its old source cluster. It will block them if that cluster comes
+  // back.
+  forced,
   promoted,
 };
 
-// How a standby was promoted. The record has no field for this, so StandbyState::promotion() decodes it from the phase
-// and the reason.
+// How a standby took over from the cluster that it replicated. This value is not stored. StandbyState::promotion()
+// derives it from StandbyState::phase and StandbyState::reason.
 enum class Promotion : std::uint8_t {
   none,
-  planned,               // The source was fenced first, so no write is missing.
-  forced_without_fence,  // The source could not be fenced, and will be fenced if it comes back.
-  forced_then_fenced,    // The source came back after a forced promotion, and was fenced then.
-  forced_from_diverged,  // The source has another history and may serve other clients, so it is never fenced.
+  planned,  // Writes to the source cluster were blocked before the standby took over, so none is missing.
+  // The standby took over although writes to its source cluster could not be blocked. They will be blocked if that
+  // cluster comes back.
+  forced_without_fence,
+  // The standby took over without its source cluster, which came back later and had its writes blocked then.
+  forced_then_fenced,
+  // The standby took over after its source cluster's history had diverged. That cluster may serve other clients, so its
+  // writes are never blocked.
+  forced_from_diverged,
 };
 
-// Identifies the source cluster and its position when the standby loaded its data. Every later revision of the source
-// needs a later Raft log entry, so the standby can detect a source that was restored from a backup.
+// Identifies the cluster that a standby replicates, with its Raft index and revision when the standby copied its data.
+// Each new revision takes at least one log entry. So if the revision has since grown by more than the index, that
+// cluster was restored from a backup.
 struct SourceMark {
   std::uint64_t cluster = 0;
   std::uint64_t index = 0;
-  Revision revision = 0;  // The source's revision at `index`, or a later revision.
+  Revision revision = 0;  // The replicated cluster's revision at the Raft index `index`, or a later revision.
   bool operator==(const SourceMark&) const = default;
 };
 
@@ -55,24 +66,27 @@ struct StandbyState {
   // True while the standby loads data from its source. The keys then form a state that the source never had, so clients
   // must not see them.
   bool is_loading = false;
-  // True once a load has completed.
+  // True once the standby has held a complete copy of its source cluster's data, even if it is copying again now.
   bool was_whole = false;
   // Whether the standby forwards client writes to the source.
   bool forwards = false;
   SourceMark source{};
   // The number of times that the standby had to load the source's data again after it could no longer follow.
   std::uint32_t restarts = 0;
-  // The source revision at which the most recent load ends.
+  // The revision of the source cluster's snapshot that the standby is copying, or has copied last.
   Revision load_revision = 0;
-  // The reason for the most recent reload.
+  // Why the standby last had to copy its source cluster's data again.
   std::string load_reason{};
-  // The number of promotion attempts. Each attempt uses its own fence.
+  // The number of times that this standby has tried to take over from its source cluster. Each attempt blocks the
+  // source's writes under a different id.
   std::uint32_t attempts = 0;
-  Revision revision = 0;  // After a promotion, this is the last revision that came from the source.
-  // Explains why the last promotion attempt was undone, why the histories diverged, or which writes a forced promotion
-  // may have lost.
+  // The last revision that this cluster replicated before it took over from its source cluster. It is zero until then.
+  Revision revision = 0;
+  // A message for the operator. It explains why the standby abandoned its last takeover, how its source cluster's
+  // history diverged, or which writes a forced takeover may have lost.
   std::string reason{};
-  // The ids of the fences that standbys have raised against this cluster.
+  // The ids of the write blocks (fences) that standbys have placed on this cluster in order to take over from it. While
+  // there is any, its keys cannot be changed.
   std::set<std::uint64_t> fences{};
 
   // Returns whether this cluster is a standby that has not been promoted. Writes then go to the source, or are not
@@ -86,7 +100,8 @@ struct StandbyState {
   bool operator==(const StandbyState&) const = default;
 };
 
-// Returns the reason to store with the phase `promoted` so that it decodes as Promotion::forced_then_fenced.
+// Appends a fixed marker to `reason` and returns the result, to be stored in StandbyState::reason.
+// StandbyState::promotion() recognizes Promotion::forced_then_fenced by that marker.
 [[nodiscard]] std::string encode_forced_then_fenced(std::string_view reason);
 
 [[nodiscard]] std::string_view describe(StandbyPhase phase);

@@ -5,8 +5,8 @@
 namespace whitewater::kv {
 namespace {
 
-// The highest revision that a standby accepts from its source. It leaves room for the revision bumps of forced
-// promotions.
+// The highest revision that a standby accepts from the cluster that it replicates. It is far below the int64 limit, so
+// that adding forced_revision_bump cannot overflow.
 constexpr Revision mirrored_revision_max = 1LL << 62;
 
 struct StepWriter {

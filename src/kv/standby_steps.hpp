@@ -1,10 +1,11 @@
-// This file defines the commands (steps) of a standby cluster, and the command that fences its source. In the Raft log,
-// each step is the body of a kv::StandbyCommand. A step that is not valid in the store's current state is refused with
-// `out_of_step` and has no effect. This file only encodes and decodes; standby_commands.cpp implements the rules.
+// This file defines the commands (steps) with which a standby cluster replicates another cluster, its source, and takes
+// over from it. One step, ChangeFence, runs in the source and blocks its writes. In the Raft log, each step is the body
+// of a kv::StandbyCommand. A step that is not valid in the store's current state is refused with `out_of_step` and has
+// no effect. This file only encodes and decodes; standby_commands.cpp implements the rules.
 //
 // Layout: u8 kind, which is the step's 1-based position in StandbyStep, then the fields in declaration order. A list
-// starts with a u32 count. A key's record is u64 revision, u32 sub and a blob (record.hpp). In a MirrorRevision it is
-// only the blob.
+// starts with a u32 count. Each put or deletion of a key is a blob in the format of record.hpp. In LoadRecords, a u64
+// revision and a u32 sub revision precede each blob.
 #pragma once
 
 #include <string>
@@ -17,13 +18,14 @@
 
 namespace whitewater::kv {
 
-// Returns a placeholder for a lease whose TTL the source has not reported yet. The placeholder never replaces an
-// existing lease. After a forced promotion it expires in one hour.
+// Returns a placeholder for a lease that a standby has seen on a replicated key, but whose TTL it does not know yet.
+// The placeholder never replaces an existing lease. If the standby is forced to take over before it learns the TTL, the
+// lease expires in one hour.
 [[nodiscard]] inline Lease lease_without_ttl(LeaseId id) { return {.id = id, .ttl_seconds = 3600, .mark = 1}; }
 [[nodiscard]] inline bool lacks_ttl(const Lease& lease) { return lease == lease_without_ttl(lease.id); }
 
-// A forced promotion advances the revision by this much, because the source may already have given the next revisions
-// to its clients.
+// A standby that is forced to take over advances its revision by this much. The cluster that it replicated may have
+// been ahead, and clients must not see the same revision with different contents.
 inline constexpr Revision forced_revision_bump = 1'000'000'000;
 // The limit on the records in one LoadRecords step. It is needed because the step is applied without yielding.
 inline constexpr std::size_t load_records_max = 2048;
@@ -34,17 +36,19 @@ struct MirrorRevision {
   Revision revision = 0;
   std::vector<Change> changes;
 };
-// Copies changes of leases, users, roles, auth settings and quotas from the source, as encoded records. A lease that
-// still has keys is not removed. A quota is set only while the store has no keys.
+// A command that gives a standby the changed leases, users, roles, auth settings and quotas of the cluster that it
+// replicates, as encoded records. A lease that still has keys is not removed. A quota is set only while the store has
+// no keys, because its usage is assumed to be zero.
 struct MirrorTables {
   enum class Cause : std::uint8_t {
-    // The change is part of a load, and is accepted only while the store is loading. No key record may follow it in the
-    // current revision.
+    // The records belong to the standby's copy of a snapshot, and are accepted only between BeginLoad and EndLoad. Any
+    // keys that are copied after them must have a later revision.
     load,
-    // The change was found by polling the source, and is accepted only while the store is not loading.
+    // The standby found the changed records by polling the cluster that it replicates. They are refused between
+    // BeginLoad and EndLoad.
     poll,
-    // The change results from a client's lease request that any member forwarded to the source. It is accepted only in
-    // the phase `following`.
+    // A member of the standby forwarded a client's lease request to the source cluster, and these records are the
+    // result. They are accepted only in StandbyPhase::following.
     client,
   };
   Cause cause = Cause::poll;
@@ -54,11 +58,12 @@ struct MirrorTables {
 struct MirrorCompaction {
   Revision revision = 0;
 };
-// Starts to load data from the source. The first BeginLoad turns an empty store into a standby.
+// A command that starts copying a snapshot of another cluster into this store. The first BeginLoad turns an empty
+// cluster into a standby, which replicates that other cluster from then on.
 struct BeginLoad {
   SourceMark source;
   Revision revision = 0;
-  std::string reason{};  // Why the data has to be loaded again, or empty if this is not a reload.
+  std::string reason{};  // Why the standby has to copy its source cluster's data again, or empty for the first copy.
 };
 struct LoadedRecord {
   std::uint32_t sub = 0;
@@ -66,8 +71,9 @@ struct LoadedRecord {
 
   [[nodiscard]] RecordId id() const { return {change.kv.mod_revision, sub}; }
 };
-// Adds key records from the source to a loading standby, unchanged. The records may skip revisions, and may end in the
-// middle of a revision. `after` must equal Store::position().
+// A command that adds key records from the replicated cluster's snapshot to a standby's store, unchanged. It is valid
+// only between BeginLoad and EndLoad. The records may skip revisions, and may end in the middle of a revision. `after`
+// must equal Store::position().
 struct LoadRecords {
   RecordId after;
   std::vector<LoadedRecord> records{};
@@ -79,14 +85,16 @@ struct EndLoad {
 };
 struct ChangePhase {
   StandbyPhase phase = StandbyPhase::none;
-  // For the change from `fenced` to `promoted`, the source's last revision. The store must be at exactly this revision.
+  // For a planned takeover (from `fenced` to `promoted`), the final revision of the cluster that the standby replaces.
+  // The standby must be at exactly this revision, so that no write is lost.
   Revision revision = 0;
   std::string reason{};
 };
 struct AllowForwarding {
   bool is_allowed = true;
 };
-// Raises or removes a fence in the source cluster. The source is fenced while at least one fence is raised.
+// A command that adds or removes a write block (a fence), which a standby places on a cluster before it takes over from
+// it. The cluster refuses changes to its keys while it has at least one fence.
 struct ChangeFence {
   std::uint64_t id = 0;
   bool is_raised = true;

@@ -456,9 +456,9 @@ std::unique_ptr<HeldRevisions::Hold> Store::hold(Revision revision) const {
 
 Revision Store::physically_compacted_revision() const { return backend_->meta().compaction_finished; }
 
-// Only compactions that are already persisted in the backend are carried out. The records that made the removed ones
-// obsolete are then in the backend too. If a crash loses the newest writes, it loses the removals first, because they
-// were written later.
+// A compaction starts to remove old versions only after its own log entry is in the backend. By then the newer versions
+// are in the backend too. A crash loses only the most recent writes, so it can never keep the removal of an old version
+// but lose the newer one.
 bool Store::compact_step(std::size_t max_records) {
   WW_ASSERT(max_records > 0);
   const auto has_more = [&] { return backend_->meta().compaction_finished < removable_upto(); };
@@ -491,13 +491,15 @@ std::uint64_t Store::written_units() const {
 ImageStatus Store::image_status() const { return images_->status(written_units(), state_.current, state_.compacted); }
 
 bool Store::begin_image() {
-  // An index image must end with a complete revision, and a loading standby can be in the middle of one.
+  // The on-disk copy of the key index must describe a complete revision. A standby that is copying another cluster's
+  // snapshot may hold only part of its current revision.
   if (standby().is_loading) return false;
   const Revision finished = backend_->meta().compaction_finished;
   if (walk_ || finished < std::min(state_.compacted, held_->lowest()) || may_name_erased()) return false;
   if (!images_->begin({state_.current, state_.lease_changes, finished}, written_units())) return false;
-  // Flush explicitly, because the deletions of a compaction do not advance the applied index, and nothing else would
-  // show when they are durable.
+  // The new on-disk copy of the key index omits the records that the last compaction deleted, so those deletions must
+  // become durable too. Start a flush now. Waiting for flushed_index() is not enough, because deletions do not advance
+  // it.
   if (finished >= 0 && images_->is_compaction_new(finished)) flush_async();
   return true;
 }
@@ -555,7 +557,8 @@ std::uint64_t Store::record_bytes() const { return indexes_.keys->record_bytes()
 
 std::uint64_t Store::index_bytes() const { return indexes_.keys->memory_bytes() + indexes_.leases->memory_bytes(); }
 
-// `total_bytes` is at least record_bytes(), although a backend that compresses may use less space than that.
+// A backend that compresses may use less disk space than the data's logical size. The reported total is raised in that
+// case, so that it is never below the size in use.
 StoreSize Store::size() const {
   return {.keys = indexes_.keys->keys_alive(),
           .overlay_bytes = overlay_->bytes(),

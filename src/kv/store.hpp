@@ -55,8 +55,8 @@ class Txn;
 // The result of applying a log entry, for the client that sent the request.
 struct Applied {
   CommandResponse response;
-  // Set if the response contains key-value pairs that have not been read yet. In that case this transaction produces
-  // the real response, and `response` holds only a Done.
+  // Set if the client's response needs key-value pairs that have not been read yet. `response` is then only a
+  // placeholder. The caller gets the actual response from `unread`, with Txn::read_some() and Txn::take_response().
   std::shared_ptr<Txn> unread{};
 };
 
@@ -135,8 +135,9 @@ class Store final : private KeySpace {
   // Returns whether the store may become a standby. That requires that it has never had a key, and has no lease, user,
   // role or standby state.
   [[nodiscard]] bool is_blank() const { return standby_.is_blank(); }
-  // Returns the record id after which the next key record will be written. It is in the middle of a revision only while
-  // a standby loads its source's data.
+  // Returns the record id after which the next key record will be written. Normally this is the end of the current
+  // revision. While a standby copies another cluster's snapshot, only some records of that revision may have arrived,
+  // and it is the id of the last one.
   [[nodiscard]] RecordId position() const { return standby_.position(); }
   [[nodiscard]] bool are_peers_closed() const { return state_.are_peers_closed; }
   // Returns the log index of the last ClosePeers command applied since the store was opened, or zero if there was none.
@@ -150,9 +151,11 @@ class Store final : private KeySpace {
   // Executes a range request at applied_index() without yielding. The request must have passed check_request. Fails
   // with `compacted` or `future_revision`.
   [[nodiscard]] RangeResult range(const RangeRequest& request) const;
-  // Returns the pair that `key` had just before `revision`, or nullopt if it did not exist. `revision` must not be
-  // compacted. A watcher that calls this will call it again at the key's next change, so the store caches the next
-  // records written instead of the one that it reads here.
+  // Returns the key-value pair that `key` had just before `revision`, or nullopt if it did not exist. `revision` must
+  // not be compacted.
+  //
+  // A watcher needs each previous value only once, so the record that is read is not cached. The next records to be
+  // written are cached instead, because they are the previous values that the watcher will need next.
   [[nodiscard]] std::optional<KeyValue> pair_before(std::string_view key, Revision revision) const;
   // Returns the id of the record that pair_before() would have to read from the backend. Returns nullopt if that record
   // is in memory, or if the key did not exist.
@@ -162,7 +165,8 @@ class Store final : private KeySpace {
   // Performs a complete read of a single key, and returns false if the read fails. It does not protect the revision
   // from compaction, so the caller must use the result before the store changes.
   [[nodiscard]] bool locate_key(RangeRead& read) const;
-  // Loads the pairs that the last step of `read` has only located (see RangeRead::read_located).
+  // Reads the key-value pairs for which the last step of `read` has collected only the record ids (see
+  // RangeRead::read_located).
   void read_located(RangeRead& read) const;
   // Visits the record `id` if it is applied but not yet persisted. Otherwise it returns false, and the record must be
   // read from persisted_records().
@@ -171,10 +175,11 @@ class Store final : private KeySpace {
   // Returns a handle (a pin) to persisted_records() for a read that continues on another thread. While the pin exists,
   // compactions keep the records that `revision` needs. The other thread may destroy the pin.
   [[nodiscard]] std::shared_ptr<const RecordSource> pin(Revision revision) const;
-  // Like pin(), but protects every revision that is not compacted now. All callers share one pin, so a call normally
-  // does not allocate.
+  // Returns a handle to persisted_records() for a read on another thread. While the handle exists, later compactions do
+  // not remove any record that is readable now. All callers share one handle, so a call normally does not allocate.
   [[nodiscard]] const std::shared_ptr<const RecordSource>& pin_uncompacted() const;
-  // Returns whether a multi-step read, a view or a pin still uses the store.
+  // Returns whether the store must stay open for a reader: an unfinished range read or transaction, a BackendView, or a
+  // handle from pin() or pin_uncompacted().
   [[nodiscard]] bool is_held() const;
   // Reads the next batch of changes from the history into `read`. Fails with `compacted` if those changes are no longer
   // available.
@@ -251,10 +256,11 @@ class Store final : private KeySpace {
   // Starts to write a new index image (a copy of the key index on disk). Returns false if that is not possible now, for
   // example during a compaction. A compaction also cancels an unfinished image.
   [[nodiscard]] bool begin_image();
-  // Does up to `units` of work on the unfinished index image, so that it can be interleaved with other work.
+  // Continues writing the on-disk copy of the key index that begin_image() started. `units` limits the work of one
+  // call, so that it can be interleaved with other work.
   void image_step(std::size_t units);
-  // Stops using index images for a store that may be damaged, so that its next start reads every record. It waits for
-  // the disk.
+  // Deletes the on-disk copy of the key index and stops writing new ones, so that the next start reads and checks every
+  // record. Call it if the store may be damaged. It blocks on disk I/O.
   void give_up_images() const;
   // Checks that the key index agrees with `records` (encoded as in remains.hpp), which come from a view whose meta
   // record is `meta`. Returns a description of the first mismatch, or nullopt if there is none.
@@ -310,7 +316,8 @@ class Store final : private KeySpace {
   std::optional<CommandResponse> execute_txn(Command command);
   std::optional<Applied> go_on_applying(WorkBudget& budget);
   [[nodiscard]] std::uint64_t written_units() const;
-  // Returns whether the index may still refer to records that an unfinished compaction of an earlier run has deleted.
+  // Returns whether the key index may refer to records that no longer exist. That is possible if the index was loaded
+  // from its on-disk copy, and the last shutdown interrupted a compaction that has not finished since.
   [[nodiscard]] bool may_name_erased() const;
   // Returns a digest of all replicated state other than the keys.
   [[nodiscard]] std::uint64_t state_digest() const;
@@ -323,7 +330,8 @@ class Store final : private KeySpace {
   std::unique_ptr<ImageKeeper> images_;
   std::unique_ptr<RecordOverlay> overlay_;
   std::shared_ptr<HeldRevisions> held_;
-  // The pin that pin_uncompacted() has been returning since the last compaction.
+  // The handle that pin_uncompacted() shares among its callers. Each compaction clears it, and the next call creates a
+  // new one.
   mutable std::shared_ptr<const RecordSource> pin_;
   // The store's metadata as of the last applied entry. Its `compaction_finished` is stale, because only the backend's
   // copy is kept up to date.

@@ -30,8 +30,9 @@ namespace whitewater::kv {
 // manifest size, u32 CRC-32C of the manifest, u32 table count, the tables, and u32 CRC-32C of all preceding bytes. Each
 // table (SST file) is its u64 number and, from version 2 on, its id as a blob.
 struct StoreInventory {
-  std::uint64_t manifest = 0;        // The manifest's file number.
-  std::uint64_t manifest_bytes = 0;  // The manifest's size when the inventory was taken. A manifest only grows.
+  std::uint64_t manifest = 0;  // The manifest's file number.
+  // The size of RocksDB's manifest when this list of files was recorded. A manifest only grows.
+  std::uint64_t manifest_bytes = 0;
   // The CRC-32C of the manifest's first `manifest_bytes`. It is needed because RocksDB treats zeroes in the manifest as
   // its end, and would then use an outdated list of files.
   std::uint32_t manifest_checksum = 0;
@@ -159,12 +160,14 @@ struct StoreRemedy {
   }
   if (folder.inventory && !folder.inventory->tables.empty() &&
       std::ranges::includes(folder.tables, folder.inventory->tables)) {
-    // An intact manifest records the ids of its SST files, so an inventory that lacks ids must not override it.
+    // If the INVENTORY file lacks the unique ids of some SST files, rebuild the manifest from it only if the manifest
+    // is damaged. An intact manifest has all ids, and so detects a wrong file more reliably.
     const bool knows_ids = folder.inventory->ids.size() == folder.inventory->tables.size();
     if (knows_ids || !folder.has_manifest_of_inventory) remedies.push_back({StoreRemedy::Kind::rebuild_manifest});
   }
-  // Start with an empty store only if CURRENT or the manifest is at fault. If both are intact and the store still fails
-  // to open, it did have SST files.
+  // Start with an empty store only if the store seems never to have had SST files, and CURRENT or the manifest is
+  // damaged. If both are intact and the store still fails to open, the manifest must list SST files that have been
+  // lost.
   if (folder.never_held_data() && !problem_of(folder).empty()) remedies.push_back({StoreRemedy::Kind::begin_anew});
   return remedies;
 }

@@ -18,7 +18,8 @@ struct StoreIndexes {
     void set(const StandbyState& changed, RecordId id);
 
     StandbyState state;
-    RecordId record;  // The id of the standby record. If there is no such record, this id and `digest` are zero.
+    // The id of the record in which `state` is stored. If `state` has never been stored, this id and `digest` are zero.
+    RecordId record;
     std::uint64_t digest = 0;
   };
 

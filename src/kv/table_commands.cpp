@@ -10,13 +10,15 @@
 namespace whitewater::kv {
 namespace {
 
-// The limit on lease records at one revision. It leaves room for one more command, which can write a record for each
-// lease that it names.
+// The limit on lease records at one revision. Each takes one sub revision between record_sub_lease and record_sub_meta.
+// The limit is checked only before a command, so it leaves room for the lease_list_max records that one command may
+// write.
 constexpr std::uint32_t lease_records_max = record_sub_meta - record_sub_lease - lease_list_max - 1;
 static_assert(auth_names_max < lease_list_max, "deleting a role may change every user");
 
-// Adjusts an auth record copied from a standby's source so that existing tokens stay valid. A token must stay valid as
-// long as auth stays enabled and its user's password is unchanged.
+// Adjusts an auth record that a standby has copied from the cluster that it replicates, so that existing tokens stay
+// valid. It keeps the standby's signing key while auth is enabled, and keeps a user's password revision if the password
+// is unchanged.
 void keep_tokens_valid(AuthRecord& record, const AuthTable& table) {
   auto* settings = std::get_if<AuthSettings>(&record);
   if (settings != nullptr && table.is_enabled()) settings->token_key = table.settings().token_key;
@@ -29,8 +31,9 @@ void keep_tokens_valid(AuthRecord& record, const AuthTable& table) {
 }  // namespace
 
 Execution TableCommands::execute(const Command& command) {
-  // After two billion changes without any write to a key, the record ids of the current revision run out. In that case,
-  // advance to a new revision, which changes no key, to get new ids.
+  // Changes of leases, users, roles and quotas do not advance the revision, but each uses up one of its sub revisions.
+  // After two billion of them without a write to a key, none are left, so advance to a new revision that changes no
+  // key.
   if (state_.lease_changes > lease_records_max) state_.advance_revision(state_.current + 1);
   if (const auto* change = std::get_if<ChangeAuth>(&command)) return execute_auth(*change);
   if (const auto* change = std::get_if<ChangeQuota>(&command)) return execute_quota(*change);
@@ -86,7 +89,8 @@ Execution TableCommands::execute_revoke(const RevokeLease& request) {
   return [this, id = request.id, is_expiry = request.mark != 0](WriteTxn& writer,
                                                                 WorkBudget& budget) -> std::optional<CommandResponse> {
     if (!writer.delete_some(*indexes_.leases->find(id), budget)) return std::nullopt;
-    // Advance the revision first, so that the journal entry gets the revision at which the lease's keys were deleted.
+    // Advance the revision first, so that note_in_journal() records the lease's removal at the revision in which its
+    // keys were deleted.
     state_.advance_revision(writer.revision());
     remove_lease(id, is_expiry);
     note_in_journal(encode_record(Lease{.id = id, .ttl_seconds = 1}), true);

@@ -17,16 +17,19 @@ inline constexpr std::size_t journal_bytes_max = 4UL << 20;
 
 struct TableChange {
   Index index;            // The index of the log entry that made the change.
-  Revision revision = 0;  // The store's revision after that log entry was applied.
+  Revision revision = 0;  // The store's revision after the log entry at `index` was applied.
   bool is_removal = false;
-  std::string_view record;  // The encoded record. For a removal, only its id, name or prefix is meaningful.
+  // The encoded lease, user, role, auth settings or quota. For a removal, only the lease id, the user or role name, or
+  // the quota's prefix is meaningful.
+  std::string_view record;
 };
 
 class TableJournal {
  public:
   explicit TableJournal(Index applied) : start_(applied) {}
 
-  // Returns the log index after which the journal has every change.
+  // Returns the log index after which every change of a lease, user, role or quota is still available from
+  // for_each_after().
   [[nodiscard]] Index start() const { return start_; }
   void add(const TableChange& change);
   // Visits the changes made by the log entries after `index`, in order, until `visit` returns false.

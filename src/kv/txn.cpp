@@ -144,8 +144,8 @@ bool Txn::apply_some(WriteTxn& writer, WorkBudget& budget) {
     if (budget.is_spent() || !write_some(steps_[next_write_], writer, budget)) return false;
   }
   response_.header_revision = writer.revision();
-  // Steps that come after the last write read at the end of the revision. That is equivalent, and the index counts keys
-  // faster there than in the middle of a revision.
+  // An operation after the transaction's final write sees all of its changes, so let it read the complete revision. The
+  // index counts keys faster at a complete revision than in the middle of one.
   for (Step& step : steps_) {
     if (step.point.next == writer.point().next) step.point = writer.revision();
   }

@@ -35,8 +35,9 @@ class Txn {
   // Reads the next part of the response's pairs. For a read-only transaction it evaluates the compares first.
   // `limits.total_bytes` limits the combined size of all pairs in the response.
   void read_some(PieceLimits limits);
-  // Frees the pairs read so far, so that they can be read again later. Call it in the same iteration of the event loop
-  // as the last read_some().
+  // Frees the key-value pairs that have been read for the response, so that read_some() starts over. Do not yield
+  // between the last read_some() and this call. A finished read no longer protects its revision, so a compaction could
+  // remove the records in between.
   void rewind();
 
   [[nodiscard]] bool is_refused() const { return refusal_.has_value(); }
@@ -99,7 +100,8 @@ class Txn {
   std::size_t next_read_ = 0;
   RangeRequest previous_;  // The range request that reads the previous pairs (prev_kv) of a put or a deletion.
   std::optional<RangeRead> read_;
-  std::size_t read_bytes_ = 0;  // The in-memory size of the pairs read for the steps before `next_read_`.
+  // The memory used by the key-value pairs that the transaction's completed reads have put into the response.
+  std::size_t read_bytes_ = 0;
 };
 
 }  // namespace whitewater::kv

@@ -167,8 +167,9 @@ struct Lease {
   // The remaining TTL at the last checkpoint. It is 0 if there was no checkpoint since the last renewal, which means
   // that the full TTL remains.
   std::int64_t remaining_seconds = 0;
-  // The log index of the MarkLeases command that marked this lease, or 0 if it has not been marked since the last
-  // renewal.
+  // The log index of the first MarkLeases command for this lease since its last renewal, or 0 if there was none. An
+  // expiry or a TTL checkpoint carries this value and is ignored if it no longer matches, because the lease was then
+  // renewed in between.
   std::uint64_t mark = 0;
   bool operator==(const Lease&) const = default;
 };
@@ -182,17 +183,19 @@ struct GrantLease {
   LeaseId id = 0;
   std::int64_t ttl_seconds = 0;
 };
-// Marks leases in preparation for their expiry or a checkpoint. A leader that considers a lease expired may not have
-// seen a renewal that is already in the log, so it marks the lease first. A renewal clears the mark, and an expiry or
-// checkpoint has no effect without it. Unlike a renewal counter, a mark does not have to be written to the store at
-// every renewal.
+// The first of the two commands with which a leader expires leases or checkpoints their remaining TTL. Two are needed
+// because the log may already hold a renewal that the leader has not seen. This command sets Lease::mark, a renewal
+// clears it, and the second command has an effect only if it is unchanged.
+//
+// Counting renewals would work too, but would require a write to the store at every renewal.
 struct MarkLeases {
   std::vector<LeaseId> ids;
 };
 struct RevokeLease {
   LeaseId id = 0;
-  // For an expiry, the Lease::mark that the lease must still have. It is 0 if a client requested the revocation, which
-  // is then unconditional.
+  // For an expiry, the value of Lease::mark when the leader decided to expire the lease. A renewal clears that field,
+  // so the command is ignored if the two differ. It is 0 if a client requested the revocation, which is then
+  // unconditional.
   std::uint64_t mark = 0;
 };
 struct RenewLeases {
@@ -253,9 +256,9 @@ struct ChangeAuth {
   Permission permission{};
 };
 
-// A command that sets whether members refuse plain-text connections from each other (docs/decisions/0014). It requires
-// no feature level, because earlier versions must still be able to read the log after a cluster allows plain text
-// again. Those versions skip this command.
+// A command that sets whether members refuse plain-text connections from each other (docs/decisions/0014). It
+// deliberately requires no feature level. A raised level locks out earlier versions for good, and a downgrade must be
+// possible once plain text is allowed again. Earlier versions skip this command.
 struct ClosePeers {
   bool is_closed = true;
 };
@@ -287,8 +290,8 @@ struct OverQuota {
   bool operator==(const OverQuota&) const = default;
 };
 
-// A command of a standby cluster, or a command that fences the standby's source. It requires the feature level
-// level_standby.
+// A command with which a standby cluster replicates another cluster, or blocks that cluster's writes in order to take
+// over. It requires the feature level level_standby.
 struct StandbyCommand {
   std::string step;  // The encoded StandbyStep (see standby_steps.hpp).
 };
@@ -339,10 +342,12 @@ enum class ErrorCode : std::uint8_t {
   quota_not_found,
   too_many_quotas,
   // The following errors concern a standby and its source.
-  standby,           // This cluster is a standby, so only its source may change keys, leases and users.
-  fenced,            // A standby has fenced this cluster.
-  out_of_step,       // A standby command is not valid in the store's current state.
-  contradicts_keys,  // A revision from the source is inconsistent with the standby's current keys.
+  // This cluster is a standby, so its keys, leases and users change only through replication from another cluster.
+  standby,
+  fenced,       // This cluster refuses writes because a standby cluster is taking over from it, or has done so.
+  out_of_step,  // A standby command is not valid in the store's current state.
+  // A standby received a change from the cluster that it replicates that is inconsistent with its own copy of the key.
+  contradicts_keys,
 };
 
 using CommandResponse = std::variant<ErrorCode, PutResponse, DeleteRangeResponse, TxnResponse, CompactionResponse,

@@ -12,14 +12,16 @@ namespace whitewater::kv {
 // Summarizes how much a write command may read, summed over all branches of a transaction.
 struct ReadExtent {
   std::uint64_t reads = 0;
-  // The maximum number of pairs from the reads that have a single key or a small limit.
+  // An upper bound on the key-value pairs that the command reads. It leaves out range reads with no limit or a large
+  // one, which set `is_open_ended` instead.
   std::uint64_t pairs_max = 0;
   // True if some range read has no limit or a large one, so that `pairs_max` is not an upper bound.
   bool is_open_ended = false;
 };
 [[nodiscard]] ReadExtent extent_of_reads(const Command& write);
 
-// Returns a read-only transaction that reads the same pairs that `write` would read if it were applied now.
+// Converts a write command into a read-only transaction. Its result contains the key-value pairs that the command would
+// have to read if it were applied now, such as those for `prev_kv`.
 [[nodiscard]] TxnRequest reads_of(const Command& write);
 
 }  // namespace whitewater::kv

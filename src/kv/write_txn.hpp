@@ -40,14 +40,16 @@ class WriteTxn {
   // Deletes the keys that are attached to the lease. Returns false if the budget ran out first.
   [[nodiscard]] bool delete_some(const LeaseTable::Entry& lease, WorkBudget& budget);
 
-  // Returns whether a change from a standby's source is consistent with this store. A deleted key must exist, and a put
-  // must yield the same create revision and version here.
+  // Returns whether a change that a standby has received from the cluster that it replicates is consistent with this
+  // store. A deleted key must exist. For a put, applying it here must yield the create revision and version that
+  // `change` carries.
   [[nodiscard]] bool follows_from_keys(const Change& change) const;
   // Applies a change from a standby's source. The change must have passed follows_from_keys(), and its lease must
   // exist.
   void mirror(const Change& change, WorkBudget& budget);
-  // Adds a record unchanged under the given id, which must be newer than every existing record. It does not advance
-  // point().
+  // Adds a put or tombstone that was copied from another cluster, and keeps its original `id`, which must be newer than
+  // every existing record. Unlike put(), it does not change revision(), so the caller must advance the store's
+  // revision.
   void restore(RecordId id, const RecordView& record);
 
   // Returns the point in the history just after the changes made so far.

@@ -200,7 +200,8 @@ struct RocksdbBackend::State {
   Job defragmentation;
   Job rewrite;
   std::optional<BackgroundRate> background_rate;
-  // The first record id of the SST files from bulk writes that still wait to be rewritten by a compaction.
+  // The lowest record id in any ingested SST file that a RocksDB compaction has yet to rewrite, or nullopt if there is
+  // no such file.
   std::optional<RecordId> rewrite_from;
   // The duration of the last write_group() call.
   base::Duration write_time{};
@@ -267,15 +268,17 @@ struct RocksdbBackend::State {
   [[nodiscard]] GroupPlan prepare_write(const WriteGroup& group) {
     const GroupPlan plan = planner.plan(group);
     if (plan.lowers_revision) {
-      // The revision goes down, so reset the tracker. Otherwise OldMetaFilter would drop the new meta record as
-      // outdated.
+      // Bootstrapping from a restored store can lower the revision. OldMetaFilter drops store metadata whose revision
+      // is below the flushed revision in `tracker`, so lower that too. Otherwise it would drop the metadata that is
+      // about to be written.
       WW_ASSERT(tracker->flushed().applied == planner.meta().applied);
       tracker->reset(db->GetLatestSequenceNumber(), group.meta);
     }
     return plan;
   }
 
-  // Writes the group and its meta record as one batch. It runs on the store's thread or on `write_thread`.
+  // Writes the puts and erases of `group`, together with the store's updated metadata, as one atomic RocksDB batch. It
+  // runs on the store's thread or on `write_thread`.
   [[nodiscard]] bool write_group(const WriteGroup& group, const GroupPlan& plan, WriteMode mode) {
     batch.Clear();
     if (plan.old_meta) batch.Delete(slice(encode_name({*plan.old_meta, record_sub_meta})));
@@ -318,8 +321,8 @@ struct RocksdbBackend::State {
     });
   }
 
-  // Starts a compaction of the SST files that bulk writes have ingested, unless one is running. A repair cannot use an
-  // ingested file until RocksDB has rewritten it.
+  // Starts a compaction that rewrites the ingested SST files, unless one is running. Until then a lost manifest cannot
+  // be rebuilt, because only the manifest reliably records an ingested file's place in the write order.
   void maybe_rewrite() {
     if (!rewrite_from || state_of(rewrite, *failures, "cannot compact") == BackgroundWork::running) return;
     rewrite = start_compaction(*std::exchange(rewrite_from, std::nullopt), meta_id(planner.meta()));
@@ -482,8 +485,9 @@ RocksdbBackend::~RocksdbBackend() {
   state_->is_closing = true;
   if (state_->defragmentation.valid()) state_->defragmentation.wait();
   if (state_->rewrite.valid()) state_->rewrite.wait();
-  // A failure of this flush is harmless, because the Raft log still holds the data. The flush is explicit because
-  // RocksDB does not call listeners for a flush that it runs while closing.
+  // Flush before closing, so that the INVENTORY file written below lists the last SST file too. RocksDB would flush in
+  // Close(), but without calling the listener that updates INVENTORY. A failure is harmless, because the Raft log still
+  // holds the data.
   rocksdb::FlushOptions options;
   options.allow_write_stall = true;
   const bool may_flush = !state_->listener->lacks_room() && !state_->failures->are_writes_stopped();
@@ -504,8 +508,9 @@ std::unique_ptr<BackendView> RocksdbBackend::open_view() const {
       [&db = *state_->db, snapshot = state_->snapshot()] { return open_iterator(db, snapshot, view_options()); });
 }
 
-// A brief view uses one iterator instead of a RocksDB snapshot. Releasing a snapshot makes RocksDB rewrite all older
-// SST files, which it would otherwise only move to the next level.
+// This view is for short, frequent reads, so it gets its consistent state from a single iterator instead of a RocksDB
+// snapshot. Snapshots would be costly here: releasing one makes RocksDB rewrite older SST files that it could otherwise
+// just move to the next level.
 std::unique_ptr<BackendView> RocksdbBackend::open_brief_view() const {
   WW_ASSERT(!state_->is_writing);
   rocksdb::ReadOptions options = view_options();
@@ -590,8 +595,8 @@ bool RocksdbBackend::write_without_meta(std::span<const RecordWrite> puts, Write
   state.add_puts(puts);
   if (!state.write_batch(mode)) return false;
   state.has_records_without_meta = true;
-  // Count only a third of the bytes. Records that arrive in ascending order are flushed but never compacted, so they
-  // need a third of the usual background rate.
+  // These bytes raise the rate limit of flushes and compactions, so count only a third of them. Records that arrive in
+  // ascending order are flushed once and never compacted, which causes far less background I/O than ordinary writes.
   state.background_rate->on_written(std::chrono::steady_clock::now(), state.batch.GetDataSize() / 3);
   return true;
 }

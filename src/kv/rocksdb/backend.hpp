@@ -28,8 +28,8 @@ struct RocksdbOptions {
   std::size_t write_buffer_bytes = 8UL << 20;
   // The limit on memtables that are not flushed yet. Beyond it, writes are refused or have to wait.
   int write_buffers_max = 6;
-  // The minimum size of an SST file that is kept separate. A smaller one is merged with the next, so that the store
-  // does not get too many files.
+  // A flush of fewer bytes than this produces an SST file that RocksDB later merges with the next one, so that the
+  // store does not accumulate small files.
   std::size_t separate_table_bytes_min = 2UL << 20;
   std::size_t block_cache_bytes = 2UL << 20;
   std::size_t record_cache_bytes = 6UL << 20;

@@ -48,8 +48,8 @@ rocksdb::Status BulkTable::ingest() {
   if (status_.ok()) status_ = db_.Flush(flush);
   rocksdb::IngestExternalFileOptions options;
   options.move_files = true;
-  // Write the global sequence number into the SST file, which makes a repair refuse the file. Without the number, a
-  // repair would mistake the file for the oldest one.
+  // Without a sequence number in the file, a rebuild of a lost manifest would treat it as the oldest SST file, and
+  // could bring deleted records back. Writing the global sequence number into the file makes the rebuild fail instead.
   options.write_global_seqno = true;
   if (status_.ok()) status_ = db_.IngestExternalFile({bulk_path(db_.GetName())}, options);
   return status_;

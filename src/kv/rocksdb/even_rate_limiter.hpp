@@ -49,8 +49,8 @@ class EvenRateLimiter final : public rocksdb::RateLimiter {
   [[nodiscard]] std::int64_t GetTotalRequests(rocksdb::Env::IOPriority) const override { return 0; }
 
  private:
-  // A writer that was delayed, for example by waiting for a CPU core, may catch up on this many milliseconds of its
-  // rate.
+  // The burst size, expressed as milliseconds of writing at the configured rate. It lets a writer catch up after a
+  // short delay, such as a wait for a CPU core.
   static constexpr std::int64_t credit_ms = 8;
 
   mutable std::mutex mutex_;

@@ -73,8 +73,8 @@ void ImageOnDisk::begin_draft() {
   });
 }
 
-// Appends `bytes` to the new image file. It fails if disk space is low, because the remaining space is needed for the
-// Raft log and the records.
+// Appends `bytes` to the temporary file that will become the on-disk copy of the key index. It fails if disk space is
+// low, because the Raft log and RocksDB need the remaining space more.
 bool ImageOnDisk::write_draft(std::string_view bytes) {
   if (is_room_short(directory_)) return false;
   if (::write(draft_.get(), bytes.data(), bytes.size()) != static_cast<ssize_t>(bytes.size())) return false;
@@ -96,8 +96,8 @@ void ImageOnDisk::append(std::string bytes) {
   begin([this, bytes = std::move(bytes)] { return write_draft(bytes); });
 }
 
-// The directory is not synced after the rename, because both the old and the new image are usable after a power
-// failure.
+// Replaces the on-disk copy of the key index with the newly written one. The directory is not synced after the rename,
+// because either copy is usable after a power failure.
 void ImageOnDisk::publish() {
   begin([this] {
     return ::fdatasync(std::exchange(draft_, {}).get()) == 0 && std::rename(draft_path_.c_str(), path_.c_str()) == 0;

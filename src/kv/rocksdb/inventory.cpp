@@ -109,8 +109,8 @@ FilesCheck InventoryKeeper::check() {
   return result;
 }
 
-// The checksum covers the manifest only as far as the last inventory knows it. Bytes that RocksDB has appended since
-// are checked after the next inventory.
+// Verifies RocksDB's manifest against the checksum that the last update() computed. Bytes that RocksDB has appended
+// since then are not covered until the next update().
 void InventoryKeeper::check_manifest(const StoreInventory& live, FilesCheck& result) const {
   const std::string path = db_->GetName() + "/" + manifest_name(live.manifest);
   const DiskFile file = read_from_disk(path, live.manifest_bytes);
@@ -140,7 +140,8 @@ void InventoryKeeper::check_current(std::uint64_t manifest, FilesCheck& result) 
   if (fault.empty() || has_newer_manifest(directory, manifest)) return;
   const auto now = live_files(*db_);
   if (!now || now->manifest != manifest) return;
-  // If the disk has no space for this write, the next start repairs CURRENT.
+  // A failure to rewrite CURRENT, for example on a full disk, is ignored, because the store also repairs that file when
+  // it next opens.
   if (base::replace_file(directory, "CURRENT", line) == 0) {
     result.mended.push_back("the file " + directory + "/CURRENT " + fault + "; it was written anew");
   }

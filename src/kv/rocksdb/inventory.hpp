@@ -42,8 +42,8 @@ class InventoryKeeper {
 
   std::mutex mutex_;
   rocksdb::DB* db_ = nullptr;
-  // The latest inventory. Each byte of the manifest and each SST file's id is read into it only once, so that later
-  // damage on the disk is not accepted as correct.
+  // The latest list of the store's SST files, with their ids and the manifest's checksum. Ids and checksummed bytes are
+  // never read from disk a second time, because damage that happened in between would then become the expected value.
   std::optional<StoreInventory> known_;
   bool is_written_ = false;  // Whether `known_` has been written to the file INVENTORY.
   mutable std::mutex ids_mutex_;

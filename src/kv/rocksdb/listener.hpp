@@ -42,8 +42,9 @@ class FlushTracker {
     flushed_sequence_ = sequence;
     flushed_ = {meta.applied, meta.current};
   }
-  // Records that all writes that `meta` covers have sequence numbers up to `sequence`. Unless `is_exact` is set, the
-  // call is ignored if `sequence` is close to the last recorded one.
+  // Records that the log index `meta.applied` is durable once RocksDB has flushed its writes up to the sequence number
+  // `sequence`. To keep the list short, a call that follows the previous one closely is ignored, unless `is_exact` is
+  // set.
   void on_written(std::uint64_t sequence, const StoreMeta& meta, bool is_exact) {
     const std::lock_guard lock(mutex_);
     if (!is_exact && !marks_.empty() && sequence - marks_.back().first < flush_mark_sequences) return;

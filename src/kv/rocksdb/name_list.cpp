@@ -50,8 +50,9 @@ NameList list_names(const OpenIterator& open, rocksdb::ReadOptions options, Reco
     bytes += record_header_bytes + cursor->value().size();
     if (bytes >= bytes_max) return list;
   }
-  // If the iterator failed, extend the list's range to where it stopped. An iterator does not return the deletions that
-  // it has skipped, but a property reports its last position.
+  // If the iterator failed, the ids before the point of failure are still completely listed. That point may be well
+  // after the last returned key, because deleted keys are skipped silently. So ask RocksDB for the iterator's internal
+  // position.
   std::string stop;
   if (cursor->status().ok()) {
     list.upto = upto;
@@ -66,7 +67,8 @@ NameList list_names(const OpenIterator& open, rocksdb::ReadOptions options, Reco
 // succeeds, and then finds the boundary by binary search.
 RecordId end_of_bad_block(const OpenIterator& open, rocksdb::ReadOptions options, RecordId after, RecordId last) {
   WW_ASSERT(after < last);
-  // Without this limit, a seek would skip over all deletions and could run into the next corrupt block.
+  // Make each seek test only the block that it lands in. Otherwise it would skip over deleted keys into later blocks,
+  // and fail if one of those is corrupt too.
   options.max_skippable_internal_keys = 1;
   const auto is_readable = [&](Ordinal name) {
     const auto cursor = open(options);

@@ -17,8 +17,8 @@ namespace whitewater::kv {
 
 struct NameList {
   std::vector<RecordId> names;  // The record ids in ascending order, without those of meta records.
-  // The list is complete up to this id. If it equals the `after` argument of list_names(), the data directly after that
-  // id is unreadable.
+  // `names` has every record id of the requested range up to this id. If a corrupt block stopped list_names() before it
+  // read anything, this is still the start of the range (`after`).
   RecordId upto;
 };
 
@@ -34,8 +34,8 @@ using OpenIterator = std::function<std::unique_ptr<rocksdb::Iterator>(const rock
 [[nodiscard]] NameList list_names(const OpenIterator& open, rocksdb::ReadOptions options, RecordId after, RecordId upto,
                                   std::size_t bytes_max);
 
-// Returns the highest record id that a corrupt block may hide, but at most `last`. Call it for an SST file that is
-// unreadable directly after the id `after`.
+// Finds where a corrupt block of an SST file ends. `after` is the last record id before that block. Returns the highest
+// id that the block could have contained, but at most `last`.
 [[nodiscard]] RecordId end_of_bad_block(const OpenIterator& open, rocksdb::ReadOptions options, RecordId after,
                                         RecordId last);
 

@@ -46,7 +46,9 @@ bool RecordCache::contains(std::span<const RecordId> ids) const {
 
 void RecordCache::prefetch(std::span<const RecordId> ids) const {
   constexpr std::uint32_t line_bytes = 64;
-  constexpr std::uint32_t bytes_max = 384;  // The CPU prefetches the rest of a longer record by itself during the copy.
+  // Prefetch only this many bytes of each record. The CPU's own prefetcher takes over once the record is being read
+  // sequentially.
+  constexpr std::uint32_t bytes_max = 384;
   const std::scoped_lock lock(mutex_);
   for (const RecordId id : ids) {
     const auto known = places_.find(id);

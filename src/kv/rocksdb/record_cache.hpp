@@ -60,7 +60,8 @@ class RecordCache {
     std::uint32_t segment;
     std::uint32_t offset_bytes;
     std::uint32_t size_bytes;
-    // Whether a read of this record is still expected. find() clears the flag.
+    // True if the record was cached in advance for a watcher that will read it as its key's previous value. Eviction
+    // tries to spare such a record. find() clears the flag.
     mutable bool is_awaited;
   };
   struct Hash {

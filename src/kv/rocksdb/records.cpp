@@ -39,7 +39,8 @@ StoreMeta check_everything(rocksdb::DB& db) {
   const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));
   RecordId last;
   const StoreIndexes indexes;
-  // If the previous key was a meta record, which marks the end of an SST file, this is its revision.
+  // A large SST file ends with a copy of the store's metadata. Right after the loop has passed such a copy, this holds
+  // its revision, to check that the next file continues from there.
   std::optional<Revision> table_end;
   for (records->SeekToFirst(); records->Valid(); records->Next()) {
     if (records->key().size() != record_name_bytes) throw Damage("it holds a malformed name");

@@ -1,10 +1,12 @@
 // These functions map record ids to RocksDB keys, find the meta record, and verify a whole store. They have no state
 // and are called on the store's thread. They do not write, and the encoding is in record.hpp.
 //
-// The store uses one column family. The key of the meta record is (current revision, record_sub_meta), so it sorts
-// after every record that it covers. Each write group erases the previous meta record, unless that record is the last
-// key of a large SST file. The next file then does not overlap the large one, so both move down the levels without
-// being rewritten. Only the last meta record is valid.
+// The store uses one column family. Its metadata (StoreMeta) is kept in a meta record under the key (current revision,
+// record_sub_meta), which sorts after all other records. Only the last meta record is valid.
+//
+// Each write adds a new meta record and normally deletes the previous one. The exception is a meta record that ends a
+// large SST file. Its deletion would go into the next file and make the two key ranges overlap. RocksDB would then have
+// to rewrite both files instead of just moving them to the next level.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -41,8 +43,8 @@ inline constexpr std::size_t open_readahead_bytes = 2UL << 20;
 // means that the store is new. Throws Damage (rocksdb/errors.hpp) if the record is missing or invalid.
 [[nodiscard]] std::optional<StoreMeta> read_meta(rocksdb::DB& db);
 
-// Reads and checks every record, and returns the meta record. Throws Damage if the store is not intact. An outdated
-// meta record marks the end of an SST file, so a gap in the history after it means that a file is missing.
+// Reads and checks every record, and returns the store's metadata. Throws Damage if a record is invalid, or if a gap in
+// the revisions shows that an SST file is missing.
 [[nodiscard]] StoreMeta check_everything(rocksdb::DB& db);
 
 }  // namespace whitewater::kv

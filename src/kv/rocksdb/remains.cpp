@@ -29,8 +29,8 @@ struct LiveTable {
   TableFile file;
   RecordId first;  // The lowest record id that the file puts or deletes.
   RecordId last;
-  // True if the file on disk may not be the SST file that the manifest lists. A database that opened the original file
-  // earlier would read the other file's blocks without noticing.
+  // True if the file at this path may have been replaced by a different SST file. An open database would not notice
+  // that and could return wrong data, so it must not be used to read this file's range.
   bool is_doubtful = false;
 };
 
@@ -81,8 +81,8 @@ class RocksdbRemains final : public Remains {
     return options;
   }
 
-  // Reads records with a normal RocksDB iterator until it fails. Everything that it returns before the failure is
-  // correct, because it had read the next key of every SST file at that point.
+  // Reads records with a normal RocksDB iterator until the iterator hits damage. The records before that point are
+  // correct: the iterator returns a key only after consulting every SST file that could overwrite or delete it.
   void read_merged(PieceBuilder& piece) const {
     rocksdb::ReadOptions options = read_options();
     options.fill_cache = false;
@@ -90,14 +90,16 @@ class RocksdbRemains final : public Remains {
     for (records->Seek(seek_name(name_after(piece.position()))); records->Valid(); records->Next()) {
       if (records->key().size() != record_name_bytes) continue;
       const RecordId id = decode_name(view(records->key()));
-      if (id <= piece.position()) return;  // The id has overflowed past the highest revision.
+      // Stop if the ids no longer ascend. That happens at a corrupt key whose revision is so large that it decodes as
+      // negative.
+      if (id <= piece.position()) return;
       if (id.sub != record_sub_meta && !piece.add(id, view(records->value()))) return;
     }
     if (records->status().ok()) piece.skip_to(end_of_records);
   }
 
-  // Advances `piece` by listing the keys of each SST file separately. One call goes only as far as the same set of
-  // files covers the keys and all of those files are readable.
+  // Adds more records to `piece` by listing the keys of each SST file separately, which works even if other files are
+  // damaged. One call stops at the next id where an SST file begins, ends or becomes unreadable.
   void read_by_tables(PieceBuilder& piece, RecordId upto, std::size_t bytes_max) const {
     const RecordId after = piece.position();
     const RecordId next = name_after(after);
@@ -135,7 +137,8 @@ class RocksdbRemains final : public Remains {
   void add_confirmed(PieceBuilder& piece, std::span<const RecordId> names) const {
     const rocksdb::ReadOptions options = read_options();
     for (const RecordId id : names) {
-      if (id <= piece.position()) continue;  // Skip an id that two SST files both listed.
+      // Skip an id that was already added. `names` has duplicates if several SST files contain the same id.
+      if (id <= piece.position()) continue;
       rocksdb::PinnableSlice bytes;
       const rocksdb::Status status = db_->Get(options, db_->DefaultColumnFamily(), seek_name(id), &bytes);
       if (status.IsNotFound()) continue;  // The record has been deleted.
@@ -173,8 +176,8 @@ std::optional<StoreMeta> newest_meta(rocksdb::DB& db, const std::vector<rocksdb:
   std::string bytes;
   const rocksdb::Status status = db.Get(rocksdb::ReadOptions(), name, &bytes);
   try {
-    // The record may be deleted, because bootstrapping a cluster from a restored store erases it and continues at a
-    // lower revision.
+    // The highest key in the manifest may have been deleted, because bootstrapping a cluster from a restored store
+    // moves the metadata to a lower revision. In that case, search for the last key that still exists.
     if (status.IsNotFound()) return read_meta(db);
   } catch (const std::runtime_error&) {
     return std::nullopt;
@@ -194,8 +197,8 @@ std::unique_ptr<Remains> open_damaged(const RocksdbOptions& options) {
   std::vector<rocksdb::LiveFileMetaData> files;
   db->GetLiveFilesMetaData(&files);
   if (files.empty()) return nullptr;
-  // Only INVENTORY can prove that the manifest is not truncated. Without INVENTORY, an SST file that the manifest does
-  // not list may be a newer one.
+  // A truncated manifest would silently omit the newest SST files, and only the INVENTORY file can reveal a truncation.
+  // So if there is no INVENTORY, give up unless the manifest lists every SST file in the directory.
   const auto is_listed = [&](std::uint64_t table) {
     return std::ranges::find(files, table, &rocksdb::LiveFileMetaData::file_number) != files.end();
   };
@@ -211,8 +214,8 @@ std::unique_ptr<Remains> open_damaged(const RocksdbOptions& options) {
 std::unique_ptr<Remains> remains_of_running(std::shared_ptr<rocksdb::DB> db,
                                             std::shared_ptr<rocksdb::ManagedSnapshot> snapshot, StoreMeta meta,
                                             std::function<TableIds()> table_ids) {
-  // The thread that reads first waits here for the last flush or compaction. After that, no record moves to another SST
-  // file.
+  // The first read() calls this function, on the reader's thread. It stops RocksDB's flushes and compactions and waits
+  // for those in progress, so that the list of SST files can no longer change.
   auto find_tables = [table_ids = std::move(table_ids)](rocksdb::DB& of) {
     rocksdb::CancelAllBackgroundWork(&of, /*wait=*/true);
     return live_tables(of, table_ids());

@@ -38,8 +38,8 @@ void link_file(const std::string& from, const std::string& to) {
   if (error) fs::copy_file(from, to);
 }
 
-// Returns the number of the file that provably contains the SST file `table` of the inventory. Throws Damage if there
-// is no such file.
+// Finds the SST file that `inventory` lists under the number `table`, and returns the number in its current file name.
+// The two differ if files have been mixed up. Throws Damage if no file can be identified as the listed one.
 std::uint64_t find_table(std::uint64_t table, const StoreFolder& folder, const StoreInventory& inventory,
                          const std::string& directory) {
   const std::string name = table_name(table);
@@ -49,8 +49,8 @@ std::uint64_t find_table(std::uint64_t table, const StoreFolder& folder, const S
   if (!origin.status.ok()) throw Damage("a table cannot be read: " + name + ": " + origin.status.ToString());
   const auto id = inventory.ids.find(table);
   if (id == inventory.ids.end()) {
-    // Without an id, the store's identity and the file number are proof enough, because a store never reuses a file
-    // number.
+    // The inventory has no unique id for this SST file. Accept the file if its properties show that this store wrote it
+    // under this number, because a store never reuses a file number.
     if (origin.store == folder.identity && origin.number == table) return table;
     throw Damage("nothing proves that this store has written the table " + name);
   }

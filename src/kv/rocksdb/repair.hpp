@@ -11,12 +11,12 @@
 
 namespace whitewater::kv {
 
-// Returns the path to which a repair moves the damaged store. It is next to `directory`, so that a crash at any moment
-// leaves either the damaged store or the repaired one complete.
+// Returns the path to which a repair moves the damaged store. It is a sibling of `directory`, so the move is an atomic
+// rename that a crash cannot leave half done.
 [[nodiscard]] std::string damaged_folder(const std::string& directory);
 
-// Moves the damaged store back in place if a crash interrupted its repair, or if the repaired store was never written
-// to.
+// Undoes an unfinished repair by moving the original store from damaged_folder() back to `directory`, so that the next
+// repair starts from the original files. A repair is unfinished until the first write to the repaired store.
 void take_back_repair(const std::string& directory);
 
 // Repairs the store, and returns a message that describes the damage and the repair. The damaged directory is kept

@@ -16,10 +16,11 @@ namespace whitewater::kv {
 
 // The identifying properties that RocksDB wrote into an SST file when it created the file.
 struct TableOrigin {
-  rocksdb::Status status;    // If this is not OK, the other fields are empty.
-  std::string id;            // The file's id, which is unique across all stores.
-  std::string store;         // The contents of the store's IDENTITY file when the SST file was created.
-  std::uint64_t number = 0;  // The number in the file's name when it was created.
+  rocksdb::Status status;  // If this is not OK, the other fields are empty.
+  std::string id;          // The file's id, which is unique across all stores.
+  std::string store;       // The contents of the store's IDENTITY file when the SST file was created.
+  // The file number under which RocksDB created this SST file. It stays the same if the file is renamed.
+  std::uint64_t number = 0;
 };
 [[nodiscard]] TableOrigin origin_of(const std::string& directory, std::uint64_t table);
 
