@@ -36,10 +36,10 @@ class TermRuns {
   // Forgets all entries. The next appended entry must have the index `boundary` + 1.
   void reset(Index boundary, Term boundary_term);
   void append(Index index, Term term);
-  // Forgets the entries from `from` on. `prev_term` is the term of entry `from` - 1, which is needed if that entry is
-  // at or before the boundary.
+  // Forgets the entries from `from` on. `prev_term` is the term of entry `from` - 1. It is needed if that entry is
+  // older than all entries whose terms are stored here.
   void truncate_from(Index from, Term prev_term);
-  // Forgets the entries before `first`, so that `first` - 1 becomes the boundary.
+  // Forgets the entries before `first`. The term of entry `first` - 1 remains available from term_at().
   void drop_before(Index first);
   // Returns the term of the entry at `index`, or zero if it is not known.
   [[nodiscard]] Term term_at(Index index) const;

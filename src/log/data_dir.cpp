@@ -227,7 +227,8 @@ void DataDir::load_or_create(const DataDirOptions& options) {
   meta_file_ = UniqueFd(::open(path.c_str(), O_RDWR | O_CLOEXEC));
   if (!meta_file_.is_open() && errno == ENOENT) return create_record(options);
   if (!meta_file_.is_open()) refuse("cannot open the identity record", path, errno);
-  // Sync whatever an earlier run wrote to the record, so that no decision is based on data that is not durable.
+  // Sync the identity file before reading it. An earlier process may have crashed between a write and its sync, and no
+  // decision may be based on data that is not durable.
   if (::fsync(meta_file_.get()) != 0)
     throw FatalError(ExitCode::disk, "cannot sync " + path + ": " + std::strerror(errno));
   std::string file(meta_file_bytes, '\0');
@@ -285,8 +286,8 @@ void DataDir::recreate() {
   identity_damage_.clear();
 }
 
-// A crash before the record is written is harmless, because the directory then has neither a record nor a log. The next
-// start creates a record with a different node id, and no other member has seen the first id.
+// Creates the identity file of a new member, with a random node id. A crash before the file is written is harmless: no
+// other member has seen the id yet, and the next start picks another one.
 void DataDir::create_record(const DataDirOptions& options) {
   if (holds_segments(log_dir()) || options.holds_store) {
     const std::string held =
@@ -348,9 +349,9 @@ void DataDir::become(base::NodeId node, base::ClusterId cluster) {
 }
 
 // The directory can be opened after a crash at any of these steps:
-// 1. Mark the record as fresh, so that a missing log is not an error.
-// 2. Delete the segments, which carry the old node id, from the last to the first.
-// 3. Write the new node id to the record.
+// 1. Record in the identity file that the member belongs to no cluster, so that a missing log is not an error.
+// 2. Delete the log's segment files, which carry the old node id, from the last to the first.
+// 3. Write the new node id to the identity file.
 void DataDir::begin_anew_as(base::NodeId node) {
   WW_ASSERT(!node.is_zero());
   MetaRecord record = meta_;

@@ -48,8 +48,8 @@ class DataDir {
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] std::string log_dir() const { return path_ + "/log"; }
   [[nodiscard]] const MetaRecord& meta() const { return meta_; }
-  // Returns a description of the damage if the identity record is missing or unreadable, and otherwise an empty string.
-  // In the first case the record is not written, and meta() is empty until assume_identity() is called.
+  // Returns a description of the damage if the identity file is missing or unreadable, and otherwise an empty string.
+  // If there is damage, open() has left the file untouched, and meta() has no ids until assume_identity() is called.
   [[nodiscard]] const std::string& identity_damage() const { return identity_damage_; }
   [[nodiscard]] bool is_new() const { return is_new_; }
   // Returns the file system of path(), or the file system of log_dir() if only the latter is volatile (such as tmpfs).
@@ -84,7 +84,7 @@ class DataDir {
   // Replaces a lost identity record with the ids that were derived from the directory's other files. It changes only
   // the memory, not the disk.
   void assume_identity(base::NodeId node, base::ClusterId cluster, base::Incarnation incarnation);
-  // Returns the bytes of the file `identity` for the current record.
+  // Returns the contents that the file `identity` should have, which are two encoded copies of meta().
   [[nodiscard]] std::string record_file() const;
   // Recreates the directory, the lock file and the identity record from the state in memory. The result is durable on
   // return.

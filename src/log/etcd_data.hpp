@@ -15,8 +15,8 @@ inline constexpr const char* imported_folder_name = "member.imported";
 // The name of the file that holds the fingerprint that etcd's files had when they were imported.
 inline constexpr const char* imported_name = "imported";
 // The name of a marker file that is created once etcd has been locked out of the data directory. An etcd directory
-// found next to this marker was put there later, whatever its timestamps are. The marker is empty, except during the
-// run that found the file `member` deleted.
+// found next to this marker was put there later, whatever its timestamps are. The marker is normally empty.
+// was_wiped_like_etcd() reads a non-empty one as a note that somebody tried to wipe this member.
 inline constexpr const char* without_etcd_name = "without_etcd";
 
 [[nodiscard]] bool holds_etcd_data(const std::string& data_dir);
@@ -30,8 +30,8 @@ inline constexpr const char* without_etcd_name = "without_etcd";
 // cluster yet.
 [[nodiscard]] bool awaits_founding(const std::string& data_dir);
 // Returns whether somebody has deleted `member` from the data directory, which is the usual way to wipe an etcd member.
-// It stays true until the second start after the deletion, because the member may need the first start to learn that it
-// was removed.
+// The next start recreates that file, but the result stays true until the start after that. The reason is that the
+// member may learn only while it runs that it was also removed from its cluster.
 [[nodiscard]] bool was_wiped_like_etcd(const std::string& data_dir);
 // Returns an error message, with advice, if etcd data in this directory prevents a member from starting. Otherwise
 // returns an empty string.

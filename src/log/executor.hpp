@@ -55,9 +55,9 @@ class LogExecutor {
   [[nodiscard]] virtual Strategy strategy() const = 0;
 };
 
-// The parameters of a LogExecutor. `files[slot]` is the descriptor of a segment file, or -1 if the file is lost. It
-// must stay open until it has been replaced and no read uses it. `completion_fd` is an eventfd on which the executor
-// signals completions.
+// The parameters of a LogExecutor. `files[slot]` is the descriptor of a segment file, or -1 if the file is lost. The
+// caller must keep each descriptor open until set_file() has set another one for its slot and no read uses it.
+// `completion_fd` is an eventfd on which the executor signals completions.
 struct ExecutorSetup {
   std::vector<int> files;
   std::uint32_t files_max = 0;  // The upper bound on the number of segment files.

@@ -10,12 +10,16 @@
 
 namespace whitewater::log {
 
-// Identifies what is responsible for storing a file system's data after a sync has returned.
+// Classifies a file system by who actually writes its files to a disk, which determines how far fsync can be trusted.
 enum class Keeper : std::uint8_t {
-  kernel,   // This machine's own kernel stores the data.
-  host,     // A local program or the host of this virtual machine shares one of its directories and stores the data.
-  network,  // A remote server stores the data. A sync may not have reached a disk, and file locks are unreliable.
-  unknown,  // An unidentified program stores the data, and it may lose synced data.
+  kernel,  // A local file system such as ext4, which this machine's kernel writes itself.
+  // A directory that is passed through by a local program or by the virtual machine's host. Durability depends on that
+  // program or host.
+  host,
+  network,  // A network file system such as NFS. A sync may not have reached a disk, and file locks are unreliable.
+  // A file system whose server cannot be identified, such as 9p or an unrecognized FUSE type. It may lose synced
+  // writes.
+  unknown,
 };
 
 struct FilesystemKind {

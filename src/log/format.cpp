@@ -161,7 +161,8 @@ bool is_payload_intact(const BatchHeader& header, std::string_view batch) {
   return base::crc32c(batch.substr(sizeof header, header.payload_bytes)) == header.payload_crc;
 }
 
-// Runs CRC-32C backwards over the header's bytes, starting from the stored checksum, to recover the seed.
+// A batch header's CRC-32C is seeded with the log id. This function runs the CRC backwards over the header, starting
+// from the stored checksum, and returns the seed as the id.
 std::uint64_t log_id_that_fits(std::string_view block) {
   constexpr std::uint32_t polynomial = 0x82f63b78;
   BatchHeader header;

@@ -74,7 +74,7 @@ struct BatchHeader {
   std::uint16_t version = format_version;
   std::uint16_t header_bytes = 0;
   std::uint32_t length_bytes = 0;   // The total size of the batch: header, records and padding.
-  std::uint32_t payload_bytes = 0;  // The size of the records alone.
+  std::uint32_t payload_bytes = 0;  // The size of the batch's records, without this header and the padding.
   std::uint64_t segment_sequence = 0;
   std::uint32_t offset_bytes = 0;  // The offset of this batch in its segment.
   std::uint32_t record_count = 0;
@@ -164,7 +164,7 @@ std::uint32_t seal_batch(BatchHeader header, std::uint64_t log_id, char* batch);
 enum class HeaderCheck : std::uint8_t {
   valid,
   blank,    // The block is all zeros, so it was never written.
-  foreign,  // The block does not start with the expected magic number.
+  foreign,  // The bytes read from disk do not start with the magic number of a segment or batch header.
   damaged,  // The magic number matches, but the checksum is wrong or a field is impossible.
   newer,    // The header is intact, but has a newer format version.
 };
@@ -175,9 +175,9 @@ enum class HeaderCheck : std::uint8_t {
 // Returns a log id with which the batch header in `block` has a correct checksum. Such an id exists for any block, so
 // the caller must confirm it with a second header.
 [[nodiscard]] std::uint64_t log_id_that_fits(std::string_view block);
-// Returns whether the log may continue in another segment after this intact batch. If not, the next batch can only lie
-// directly after it. The writer moves to another segment when the current one is full, or after a closing marker (a
-// batch that repeats its truncate record). Earlier versions moved on without a marker whenever an entry did not fit.
+// Returns whether the batch after this intact one may be in another segment. That is the case if this batch fills its
+// segment, or is the special empty batch that the writer adds when it leaves a segment early. Earlier versions wrote no
+// such batch, so for their batches it is enough that the largest possible batch would not fit after this one.
 [[nodiscard]] bool may_end_segment(const BatchHeader& header, std::string_view batch, std::uint32_t segment_bytes);
 
 // Decodes the entries from `first` to `ref.last` out of `batch`, which holds a complete batch as read from disk. Fails

@@ -15,7 +15,7 @@ constexpr std::size_t body_bytes_max = meta_copy_bytes - fixed_bytes - 4;
 
 }  // namespace
 
-// The layout of one copy is:
+// The identity file holds two copies of the MetaRecord. Each has this layout:
 // magic u64 | version u16 | zero u16 | body length u32 | body | crc32c of everything before it
 std::string encode(const MetaRecord& record) {
   WW_ASSERT(record.pod_name.size() <= core::member_name_bytes_max);

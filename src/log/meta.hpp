@@ -28,8 +28,9 @@ enum class MetaState : std::uint8_t {
 };
 
 struct MetaRecord {
-  std::uint64_t generation = 0;  // A counter that increases by one with every write of the record.
-  base::ClusterId cluster;       // The cluster's id, or zero if the member has no cluster yet.
+  // A counter that increases with every update of the identity file. It shows which of the file's two copies is newer.
+  std::uint64_t generation = 0;
+  base::ClusterId cluster;  // The cluster's id, or zero if the member has no cluster yet.
   base::NodeId node;
   base::Incarnation incarnation;  // The start counter of the running process, or of the last one that ran.
   MetaState state = MetaState::fresh;
@@ -45,8 +46,9 @@ struct MetaRecord {
 [[nodiscard]] base::Result<MetaRecord> decode_meta(std::string_view copy);
 
 struct MetaChoice {
-  std::optional<MetaRecord> record;  // The chosen record, or nullopt if the file has never held a record.
-  bool needs_rewrite = false;        // Whether one of the two copies is damaged or out of date.
+  // The newest intact copy in the identity file, or nullopt if the file has never been written.
+  std::optional<MetaRecord> record;
+  bool needs_rewrite = false;  // Whether one of the identity file's two redundant copies is damaged or out of date.
 };
 // Returns the newer of the intact copies in the identity file. Fails with unsupported_version if either copy has a
 // newer format than this binary supports, with checksum_mismatch if both are damaged, and with malformed if two intact

@@ -52,9 +52,9 @@ LogPlanner::LogPlanner(const LogIdentity& identity, Incarnation incarnation, con
     const bool has_started = start_roll();
     WW_ASSERT(has_started);
   }
-  // A log that is full at startup may grow beyond its budget, so that it has room up to a new leader's first entry.
-  // Members that start together do not know the commit index, so none of them can release entries until that entry has
-  // reached a majority.
+  // If the log is full at startup, let it exceed its size budget so that it can still store a new leader's first entry.
+  // After all members restart, none knows the commit index until that entry is committed, and until then none can
+  // discard entries to make room.
   if (is_full()) {
     const auto in_use = static_cast<std::uint32_t>(live_.size());
     const std::uint32_t wanted = std::min(in_use + limits_.reserve_segments + 1, segment_files_max);
@@ -75,7 +75,7 @@ void LogPlanner::on_append(LogAppend append) {
   }
   if (!append.entries.empty() && append.entries.front().index <= last_index_) {
     const Index from = append.entries.front().index;
-    // Released entries are committed, and committed entries must never be replaced (hazard S19).
+    // The entries up to `released_` have been applied, so they are committed and must never be replaced (hazard S19).
     WW_ASSERT_MSG(from > released_, "a truncation reaches released entries");
     const TruncateRecord record{from, terms_.term_at(from.prev())};
     terms_.truncate_from(from, record.prev_term);
@@ -102,8 +102,9 @@ void LogPlanner::push(Item item, std::size_t bytes) {
 void LogPlanner::on_release(Index upto) {
   released_ = std::max(released_, std::min(upto, last_index_));
   advance_first_live();
-  // The oldest segment once held entries beyond the current last index, which were later truncated. It can be released
-  // only after more entries are appended, so let the full log grow by one segment.
+  // A segment is freed only when `released_` reaches the highest index ever written to it. After a truncation, that
+  // index can be beyond the end of the log, so only further appends can free the segment. Let a full log grow by one
+  // segment to make room for them.
   if (!live_.empty() && is_full() && released_.next() >= last_index_ && live_.front().max_index > last_index_) {
     limits_.segments_max = std::max(limits_.segments_max, std::min(slots_ + 1, segment_files_max));
   }
@@ -203,9 +204,9 @@ void LogPlanner::maybe_grow() {
     output_.grow = to_remake_.front();
     return;
   }
-  // Exceed the size budget by one segment if entries could otherwise never be released. A damaged segment can be
-  // released only after the log has moved to another one. Likewise, a release may require the new leader's first entry,
-  // and the older entries before it need room too.
+  // Exceed the size budget by one segment in two cases where the log could otherwise never free any space:
+  // - The log must leave its current segment, for example because that segment is damaged.
+  // - The log has no entry of the current term yet. Without one, older entries cannot be committed and discarded.
   const bool awaits_first_entry = terms_.term_at(last_index_) < placed_hard_state_.term && released_slots_.empty();
   if ((must_leave_segment() || awaits_first_entry) && free_.empty() && slots_ < segment_files_max) {
     limits_.segments_max = std::max(limits_.segments_max, slots_ + 1);
@@ -240,34 +241,36 @@ std::size_t LogPlanner::entry_payload_bytes_max() const {
 
 std::uint64_t LogPlanner::available_bytes() const { return available_bytes_with(segments_to_come()); }
 
-// Returns at least one byte while any space is available, so that the leader keeps sending one entry at a time while a
-// segment file is being created.
+// Returns the free space in the segment files that already exist. If only files that are yet to be created have space,
+// it returns 1 instead of 0, so that the leader keeps sending one entry at a time.
 std::uint64_t LogPlanner::certain_bytes() const {
   return std::max<std::uint64_t>(available_bytes_with(0), available_bytes() > 0 ? 1 : 0);
 }
 
-// Returns a conservative estimate of the free space, assuming that `new_segments` files are added. A batch that does
-// not fit leaves the end of its segment unused. So the size of the largest ordinary batch, but at most half a segment,
-// is subtracted from each free segment. A larger batch may have to wait for a segment.
+// Returns a conservative estimate of the log's free space, assuming that `new_segments` files are added. A batch cannot
+// span segments, so the end of each segment may stay unused. The estimate allows ordinary_batch_bytes_max per segment
+// for that, but at most half a segment. An even larger batch may have to wait for another segment.
 std::uint64_t LogPlanner::available_bytes_with(std::uint32_t new_segments) const {
   const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
   const std::uint64_t packing = usable - std::min<std::uint64_t>(ordinary_batch_bytes_max, usable / 2);
   const std::uint64_t reserve = limits_.reserve_segments;
   const std::uint64_t whole = free_.size() + (roll_ ? 1U : 0U) + new_segments;
   std::uint64_t bytes = whole > reserve ? (whole - reserve) * packing : 0;
-  // The unused end of the current segment counts only while all reserved segments are still available.
+  // Add the room left in the current segment, unless fewer than `reserve` other segments are free. In that case the
+  // room is part of the reserve, which proposals must not use.
   if (whole >= reserve && !live_.empty() && !roll_) bytes += tail_room_bytes();
   const std::uint64_t queued = queued_bytes_ == 0 ? 0 : queued_bytes_ + queued_bytes_ / 8 + block_bytes;
   return bytes > queued ? bytes - queued : 0;
 }
 
 std::uint64_t LogPlanner::reserve_bytes() const {
-  // This many blocks hold the terms, votes and no-op entries of a few elections.
+  // The minimum number of disk blocks that stay free even in a full log. They are enough for the terms, votes and no-op
+  // entries of a few elections.
   constexpr std::uint64_t upkeep_blocks_min = 12;
   if (stalled_) return 0;
   const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
-  // Count only one free segment, and not the end of the current one as well: an entry that does not fit into that end
-  // leaves it unused.
+  // The space that a full log can still use is one free segment, or the rest of the current segment if none is free.
+  // The two are not added, because an entry that does not fit into the current segment leaves the rest of it unused.
   std::uint64_t bytes = usable;
   if (free_.empty() && !roll_ && segments_to_come() == 0) bytes = live_.empty() ? 0 : tail_room_bytes();
   const std::uint64_t kept = std::max<std::uint64_t>(usable / 8, upkeep_blocks_min * block_bytes);
@@ -286,8 +289,8 @@ std::uint32_t LogPlanner::segments_to_come() const {
 }
 
 std::uint32_t LogPlanner::tail_room_bytes() const {
-  // The last block is reserved for a marker (an empty batch), so that even a full log can record which segments it no
-  // longer needs.
+  // The segment's last block is reserved for a batch without entries. Its header carries `first_live`, so even a full
+  // log can record which segments it no longer needs.
   const std::uint32_t end = limits_.segment_bytes - block_bytes;
   return tail_offset_ < end ? end - tail_offset_ : 0;
 }

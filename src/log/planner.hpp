@@ -69,10 +69,11 @@ class LogPlanner {
   // later damage to that batch for a torn write. Does nothing if this is already recorded, if anything is queued or in
   // flight, or if the log would be full afterwards.
   void seal();
-  // Marks a segment file as damaged, so that it is recreated: at once if it is free, and otherwise after its release.
-  // If it is the file being written, the log moves on to another one. The batches in `range` are unreadable. Without a
-  // range, all batches remain readable, as in a deleted file that is still open. Returns false if the file was already
-  // marked.
+  // Marks a segment file as damaged, so that it is recreated as soon as none of its entries are needed. If the log is
+  // writing to this file, it switches to another one. Returns false if the file was already marked.
+  //
+  // `range` is the part of the file that is unreadable. Omit it if everything can still be read, for example if the
+  // file was deleted but is still open.
   bool on_segment_damaged(Slot slot, std::optional<ByteRange> range = std::nullopt);
   void on_segment_added(Slot slot);
   // Reports that the requested segment file could not be created, for example for lack of space. The planner requests
@@ -178,7 +179,8 @@ class LogPlanner {
     std::uint32_t slot_count;  // The number of segment files that the new segment's header records.
   };
   struct WaitingToken {
-    std::uint64_t sequence;  // The sequence number of the batch whose durability makes `token` durable.
+    // Once the batch with this sequence number is durable, the append that `token` identifies is reported as durable.
+    std::uint64_t sequence;
     std::uint64_t token;
   };
   struct ReleasedSlot {
@@ -187,8 +189,8 @@ class LogPlanner {
   };
   struct Plan {  // Describes which queued items form the next batch.
     std::size_t items = 0;
-    // The size of the planned records. Like `records`, it excludes the two records that repeat the log's state at the
-    // start of every batch.
+    // The total size of the queued records that go into the next batch. Like `records`, it excludes the hard state
+    // record and the truncate record with which every batch begins.
     std::size_t payload_bytes = 0;
     std::uint32_t records = 0;
     std::uint32_t entries = 0;
@@ -239,7 +241,7 @@ class LogPlanner {
   Index released_;
   std::uint64_t last_token_ = 0;
 
-  // The following fields describe the log as far as it has been put into batches.
+  // The following fields reflect only the appends that have left `queue_` and been submitted for writing.
   Index placed_index_;
   Term placed_term_;
   core::HardState placed_hard_state_;
@@ -261,16 +263,18 @@ class LogPlanner {
   std::uint64_t next_segment_sequence_ = 1;
   std::optional<Roll> roll_;
   std::deque<Slot> free_;
-  // The released segments. Each becomes free once a durable batch records that it is no longer needed.
+  // The segment files whose entries are no longer needed. A file can be reused only after that fact has been recorded
+  // in a durable batch header.
   std::deque<ReleasedSlot> released_slots_;
   std::uint64_t first_live_ = 0;
   std::uint64_t announced_first_live_ = 0;  // The latest value of first_live_ that a submitted batch carries.
   std::uint32_t slots_ = 0;
-  // The configured size budget, in segments. limits_.segments_max can be higher, because it is never less than slots_.
+  // The configured limit on the number of segment files. Unlike `limits_.segments_max`, it is not raised when the log
+  // has more files than that.
   std::uint32_t budget_slots_ = 0;
   std::uint32_t overflow_slots_ = 0;
-  // The slots within the size budget whose on-disk header may still count files beyond the budget. If those files were
-  // deleted now, the next start would report them as lost.
+  // The segment files whose header may record a total file count above `budget_slots_`. The log cannot shrink to its
+  // budget while there are any, because the next start would report the deleted files as lost.
   std::set<Slot> counting_overflow_;
   bool growing_ = false;
   bool growth_refused_ = false;

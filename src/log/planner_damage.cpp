@@ -54,15 +54,16 @@ bool LogPlanner::is_damage_unannounced() const {
 bool LogPlanner::must_leave_segment() const {
   if (roll_) return false;
   const bool has_marker_block = tail_offset_ + block_bytes <= limits_.segment_bytes;
-  // A full log gets no appends that would start a new segment. So move on also if a marker batch is due and an earlier
-  // marker has used up the segment's reserved last block.
+  // Leave the segment if it is damaged, or if it has no block left for the empty batch that records which segments can
+  // be reused. The second case cannot wait for the next append, because a full log gets no appends.
   return is_tail_damaged() || (!has_marker_block && wants_marker());
 }
 
-// Returns the index up to which entries must be released before `segment` can be freed. A segment may hold truncated
-// entries beyond the last index, which an idle log never releases. While any file is damaged, those entries are ignored
-// so that they do not delay its replacement. They still count until the truncation is durable, because a crash would
-// bring them back.
+// Returns the index up to which entries must be discarded before `segment` can be freed. Normally this is the highest
+// index ever written to the segment. After a truncation, an idle log may never reach that index again.
+//
+// So while a damaged file waits to be replaced, truncated entries are left out. That starts only once the truncation is
+// durable, because a crash would otherwise bring them back.
 Index LogPlanner::needed_upto(const LiveSegment& segment) const {
   if (damaged_.empty() || superseding_sequence_ > durable_sequence_) return segment.max_index;
   const auto& refs = index_.refs();
@@ -71,7 +72,8 @@ Index LogPlanner::needed_upto(const LiveSegment& segment) const {
   return behind == refs.begin() ? Index(0) : std::prev(behind)->last;
 }
 
-// Segments are released in order, so the result also covers all segments before a damaged one.
+// Returns the index up to which entries must be discarded to free every damaged segment. Segments are freed in order,
+// so this includes the entries of all earlier segments.
 Index LogPlanner::damaged_upto() const {
   if (damaged_.empty()) return Index(0);
   Index needed;

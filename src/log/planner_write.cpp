@@ -26,8 +26,8 @@ void LogPlanner::pump() {
     const Plan plan = plan_batch();
     if (plan.is_blocked_by_space) {
       if (leave_segment()) break;
-      // No segment file is free. Write an empty batch (a marker) into the segment's reserved last block. It records
-      // which segments were released, and so allows their reuse.
+      // No segment file is free. An obsolete file can be reused only after a durable batch header tells recovery to
+      // ignore it, so write an empty batch for that purpose. The segment's last block is reserved for it.
       const bool has_marker_block = tail_offset_ + block_bytes <= limits_.segment_bytes;
       if (wants_marker() && has_marker_block && in_flight_.empty()) {
         write_batch(Plan{});
@@ -48,8 +48,8 @@ void LogPlanner::seal() {
   if (tail_room_bytes() > 0) {
     write_batch(Plan{});
   } else if (free_.size() > limits_.reserve_segments) {
-    // The segment is full, so start the next one, as the next append would. Its header records the durable position
-    // just like a marker batch.
+    // There is no room for an empty batch, so start the next segment instead. A segment header also has a
+    // `durable_upto` field, so it records just as well that the last batch is durable.
     const bool has_started = start_roll();
     WW_ASSERT(has_started);
     maybe_grow();
@@ -57,8 +57,8 @@ void LogPlanner::seal() {
   check_basic();
 }
 
-// Removes the tokens at the head of the queue. All records before such a token are already in batches, so the token is
-// durable as soon as the newest batch is.
+// Removes the TokenMark items, each of which marks the end of one append, from the front of `queue_`. The records of
+// those appends have all been submitted, so the appends are durable as soon as the newest batch is.
 void LogPlanner::take_leading_marks() {
   while (!queue_.empty() && std::holds_alternative<TokenMark>(queue_.front())) {
     const std::uint64_t token = std::get<TokenMark>(queue_.front()).token;
@@ -75,8 +75,9 @@ void LogPlanner::take_leading_marks() {
 // they wait until they fill a batch or the write in flight completes.
 bool LogPlanner::may_write_now() const {
   if (in_flight_.size() >= limits_.writes_in_flight_max) return false;
-  // With an empty queue, only a marker (an empty batch that records released segments) may be due. It may use the
-  // segment's reserved last block, because a full log gets no appends and nothing else would free its segments.
+  // With nothing queued, the only possible write is an empty batch that makes obsolete segments reusable. It may use
+  // the segment's last block, which appends must leave free. Otherwise a full log could never write it, and would stay
+  // full.
   if (queue_.empty()) {
     return wants_marker() && in_flight_.empty() && tail_offset_ + block_bytes <= limits_.segment_bytes;
   }
@@ -84,8 +85,9 @@ bool LogPlanner::may_write_now() const {
   return queued_bytes_ + empty_batch_bytes >= limits_.group_bytes_max;
 }
 
-// Returns whether to write a marker, which is an empty batch that only records that segments are no longer needed. If
-// enough files are free and no damaged one waits for this, the next ordinary batch records it instead.
+// Returns whether to write an empty batch just to record that some segments are no longer needed. That is worthwhile if
+// free files are running out, or if one of those segments is damaged and has to be recreated. Otherwise the next batch
+// with entries records it.
 bool LogPlanner::wants_marker() const {
   return announced_first_live_ < first_live_ && (free_.size() < limits_.free_segments_min || is_damage_unannounced());
 }
@@ -218,10 +220,13 @@ bool LogPlanner::leave_segment() {
   return start_roll();
 }
 
-// Starts a new segment by submitting its header, or returns false if no file is free. The segment's batches wait for
-// that write, so a batch in a segment without a readable header was never acknowledged. Batches of the previous segment
-// may still be in flight. If one of them is lost, the `prev_crc` chain breaks, and recovery does not enter the new
-// segment.
+// Starts a new segment by submitting the write of its header, or returns false if no file is free.
+//
+// No batch is written to the segment until the header is durable. Recovery relies on this order when it finds a torn
+// header.
+//
+// Batches of the previous segment may still be in flight. If a crash loses one of them, the header's `prev_crc` does
+// not match, and recovery ignores the new segment.
 bool LogPlanner::start_roll() {
   WW_ASSERT(!roll_);
   if (free_.empty()) return false;
@@ -244,8 +249,8 @@ bool LogPlanner::start_roll() {
   header.vote = placed_hard_state_.vote.value;
   header.segment_bytes = limits_.segment_bytes;
   header.prev_crc = chain_;
-  // The file count must include the file that the next segment will use, so that startup notices if that file is
-  // missing.
+  // Startup compares this count with the segment files that exist, to detect lost ones. Leave out the files beyond the
+  // size budget only if they are about to be deleted, and the next segment will not need one of them.
   header.slot_count = is_overflow_unused() && free_slots_in_budget() > 0 ? budget_slots_ : slots_;
   if (header.slot_count > budget_slots_ && slot < budget_slots_) counting_overflow_.insert(slot);
 

@@ -1,6 +1,8 @@
 // The startup probe measures the latency of a single write through a LogExecutor, in the way that the log will use it
-// (submit, wait on the eventfd, reap). It blocks for a bounded time and runs before any other write. It writes back the
-// bytes that are already on disk, because a later recovery may still read a segment that is no longer needed.
+// (submit, wait on the eventfd, reap). It blocks for a bounded time and runs before any other write.
+//
+// The probe writes to a free segment file. Recovery also reads free files, so the probe must not change them. It
+// therefore overwrites each block with the contents that the block already has.
 #pragma once
 
 #include <string_view>

@@ -135,8 +135,8 @@ void RaftLog::maybe_shrink() {
 // for terms, votes and no-op entries.
 void RaftLog::watch_volume() {
   const VolumeSpace volume = volume_space(files_.dir());
-  // The room reported to the leader reaches zero slightly before is_for_upkeep_only() becomes true, so that the entries
-  // in flight still fit.
+  // The log refuses entries once the free space is below 4/16 of the volume's reserve. Tell the leader that there is no
+  // room a little earlier, at 5/16, so that the entries in flight still fit.
   volume_room_bytes_ = volume.free_bytes - std::min(volume.free_bytes, volume.reserve_bytes / 16 * 5);
   const bool is_short = volume.is_for_upkeep_only();
   if (std::exchange(is_volume_short_, is_short) == is_short) return;
@@ -157,7 +157,8 @@ void RaftLog::run_planner() {
   }
   planner_.take_output(output_);
   for (const auto& op : output_.writes) {
-    // A write is a valid latency sample for the strategy only if no other write overlapped with it.
+    // Write latencies decide between io_uring and writer threads. A write is a valid sample for that only if no other
+    // write overlapped with it.
     const bool is_alone = timings_.empty() && !planner_.is_growing();
     for (auto& timing : timings_) timing.was_alone = false;
     timings_.push_back({op.id, now(), static_cast<std::uint32_t>(op.bytes.size()), is_alone});
@@ -215,8 +216,8 @@ void RaftLog::on_write_completion(const Completion& completion) {
   const base::Duration latency = at - timing->started;
   ++stats_.writes;
   stats_.written_bytes += timing->bytes;
-  // Only single-block writes are comparable with the startup probe, because a larger write takes longer with any
-  // strategy.
+  // Use only single-block writes to decide whether io_uring has become slow. The baseline was measured at startup with
+  // single blocks, and a larger write always takes longer.
   const bool is_sample = timing->was_alone && timing->bytes == block_bytes;
   timings_.erase(timing);
   planner_.on_write_done(completion.id);

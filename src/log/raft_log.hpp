@@ -73,7 +73,8 @@ class LogDamage : public base::FatalError {
 
 struct LogStats {
   Strategy strategy = Strategy::thread;
-  std::string reason;  // The reason why `strategy` was chosen.
+  // Why the log writes with the I/O method in `strategy`, for example the latencies measured at startup.
+  std::string reason;
   std::uint64_t writes = 0;
   std::uint64_t written_bytes = 0;
   std::uint64_t batches = 0;
@@ -82,7 +83,8 @@ struct LogStats {
   std::uint64_t strategy_switches = 0;
   std::uint32_t segments = 0;
   std::uint32_t segments_free = 0;
-  // The number of segments that the log may have. After creating a segment file has failed, it is the current number.
+  // The number of segment files that the log may have. While it cannot create more files, for example on a full volume,
+  // this equals `segments`.
   std::uint32_t segments_max = 0;
   std::uint64_t available_bytes = 0;
   bool is_full = false;
@@ -90,7 +92,8 @@ struct LogStats {
   base::Duration probe_uring_p50{0};
   base::Duration probe_thread_p50{0};
   base::Duration oldest_write_age{0};  // The age of the oldest write in flight. The disk watchdog monitors it.
-  // The index up to which entries must be released to free all damaged segments, or zero if none waits for a release.
+  // The log index up to which entries must be discarded before all damaged segment files can be replaced. It is zero if
+  // no damaged file holds entries that are still needed.
   Index damaged_upto;
   std::uint32_t damaged_segments = 0;  // The number of damaged segment files that have not been recreated yet.
   // The number of segment files found damaged since the log was opened, excluding those reported in OpenedLog::mended.
@@ -163,8 +166,8 @@ class RaftLog {
   // Returns whether the log lacks room for `bytes` more of payload. Check this before proposing, and before accepting
   // entries from a leader.
   [[nodiscard]] bool is_full(std::size_t bytes = 0) const { return is_volume_short_ || planner_.is_full(bytes); }
-  // Returns the free log space that this member reports to the leader. Entries that are already in flight when it
-  // reaches zero still fit, if necessary into reserve_bytes().
+  // Returns the free log space that this member reports to the leader. The leader may have more entries in flight when
+  // the reported space runs out. The log keeps a reserve for those, whose size reserve_bytes() returns.
   [[nodiscard]] std::uint64_t room_bytes() const { return std::min(volume_room_bytes_, planner_.certain_bytes()); }
   [[nodiscard]] std::uint64_t reserve_bytes() const { return is_volume_short_ ? 0 : planner_.reserve_bytes(); }
   [[nodiscard]] const LogPlanner& planner() const { return planner_; }

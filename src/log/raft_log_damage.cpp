@@ -1,5 +1,5 @@
-// This file handles damage to the segment files of a running RaftLog. It passes reports of damage to the planner, and
-// installs the new files that replace the damaged ones.
+// This file handles damage to the segment files of a running RaftLog. It reports the damage to LogPlanner, which
+// decides when each file can be replaced, and then installs the new files.
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -34,8 +34,9 @@ void RaftLog::on_damage(Slot slot, const std::string& sentence, std::optional<By
   run_planner();
 }
 
-// Marks `slot` as damaged and checks whether the other segment files still exist, because files are seldom deleted one
-// at a time. uses() lists the free files first, so they are marked before the log can move on into a deleted one.
+// Marks the segment file `slot` as damaged, along with any other segment file that has been deleted, because files are
+// seldom deleted one at a time. Marking the current file makes the log switch to a free one. So the free files are
+// checked first, and the log never switches to a deleted file.
 void RaftLog::note_damage(Slot slot, const SegmentDamage& damage) {
   WW_ASSERT(slot < files_.slot_count());
   if (!planner_.is_damaged(slot)) {

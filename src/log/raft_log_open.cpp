@@ -130,7 +130,8 @@ OpenedLog RaftLog::open(const LogOptions& options, base::LogSink& sink) {
               {{"files", found.damaged.size()}});
     std::copy_if(found.damaged.begin(), found.damaged.end(), std::back_inserter(to_remake),
                  [&](Slot slot) { return !files.remake(slot); });
-    // A new log starts writing to its first file immediately, so it cannot wait until the files are recreated later.
+    // `to_remake` lists the damaged segment files that could not be recreated just now. An existing log can retry in
+    // the background, but a new log needs its first file immediately.
     if (recovered.is_fresh && !to_remake.empty()) {
       throw FatalError(ExitCode::data_directory,
                        "cannot make " + files.path(to_remake.front()) + " anew. Free space on the volume");
@@ -199,9 +200,9 @@ void RaftLog::start_executor(Strategy strategy) {
   WW_ASSERT(executor_ != nullptr);
 }
 
-// Chooses how the log is written. The strategies are measured, because the device determines which is faster. On a
-// device with a write cache and no FUA (force unit access), an asynchronous DSYNC write completes on a kernel worker
-// thread. On other devices it completes inline and needs the least CPU.
+// Chooses between io_uring, writer threads and buffered writes. The first two are measured, because the faster one
+// depends on the device. io_uring normally needs the least CPU. But on a device with a write cache and no FUA (force
+// unit access), the kernel passes each DSYNC write to a worker thread, and io_uring loses that advantage.
 void RaftLog::choose_strategy(const LogOptions& options, const RecoveredLog& log) {
   std::string refusal;
   if (!options.direct_io || options.strategy == Strategy::buffered) {
@@ -235,8 +236,9 @@ void RaftLog::choose_strategy(const LogOptions& options, const RecoveredLog& log
   const auto uring = stats_.probe_uring_p50;
   const auto thread = stats_.probe_thread_p50;
   stats_.reason = "probe: uring " + describe_median(uring) + ", thread " + describe_median(thread);
-  // Start with io_uring even if the probe favours threads, because members that start together disturb each other's
-  // probes. Such a result only makes StrategyFsm try threads sooner.
+  // Start with io_uring even if writer threads were faster in the measurement above, because members that start
+  // together distort each other's measurements. If threads were faster, StrategyFsm only tries them sooner during
+  // normal operation.
   const bool is_doubtful = uring.count() == 0 || (thread.count() != 0 && is_clearly_faster(thread, uring));
   strategy_fsm_.on_start(is_doubtful ? base::Duration(0) : uring);
 }

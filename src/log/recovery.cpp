@@ -1,8 +1,8 @@
 // Recovery has these steps:
 // 1. Read every segment header.
-// 2. Follow the links from the newest segment back to the oldest.
-// 3. Read the batches forward, as long as each continues the previous one.
-// 4. Search the data after that end for proof that more batches had been acknowledged.
+// 2. Follow each header's `prev_sequence` from the newest segment back to the oldest.
+// 3. Read the batches from oldest to newest. The log ends at the first one that is missing or invalid.
+// 4. Search the remaining data for proof that batches after the end of the log had been acknowledged.
 #include "log/recovery.hpp"
 
 #include <algorithm>
@@ -127,7 +127,8 @@ class Recovery {
   std::map<std::uint64_t, Slot> by_sequence_;
   std::set<Slot> visited_;
   std::uint64_t first_live_ = 0;
-  // The incarnation in the batch or segment header that was read last. It never decreases along the log.
+  // The incarnation (the member's start counter) in the batch or segment header that was read last. It never decreases
+  // along the log.
   std::uint64_t incarnation_ = 0;
   std::uint64_t incarnation_max_ = 0;  // The highest incarnation seen anywhere in the files.
   std::uint64_t segment_sequence_max_ = 0;
@@ -198,9 +199,10 @@ bool Recovery::check_no_header_at_all() {
   return true;
 }
 
-// Returns the segments from the oldest needed one to the newest, found by following `prev_sequence` backwards. An
-// earlier recovery may have abandoned segments that came after a missing batch. They drop off this path once a newer
-// segment is started, and until then the forward scan does not reach them.
+// Returns the segment files from the oldest needed one to the newest, found by following `prev_sequence` backwards.
+//
+// The result may end with segments that an earlier recovery abandoned because a batch before them was missing. That is
+// harmless, because scan() stops at the same missing batch.
 std::vector<Slot> Recovery::path_to_newest() const {
   std::vector<Slot> path;
   auto at = std::prev(by_sequence_.end());
@@ -253,8 +255,8 @@ std::optional<Slot> Recovery::successor() const {
   return std::nullopt;
 }
 
-// Reads and applies the next batch if it continues the log. Anything else is treated as the end of this segment;
-// look_for_proof() later checks whether it is damage.
+// Reads and applies the next batch of the current segment. Returns Step::end if that batch is missing, invalid or does
+// not continue the previous one. look_for_proof() later decides whether this is the real end of the log or damage.
 Recovery::Step Recovery::step() {
   const RecoveredSegment segment = log_.live.back();
   const std::uint32_t offset = log_.tail_offset_bytes;
@@ -410,8 +412,9 @@ bool Recovery::look_for_proof() {
     BatchHeader first;
     const bool has_batch = check_batch_header(block, log_.log_id, first) == HeaderCheck::valid;
     const bool lost_its_header = has_batch && first.segment_sequence > head.header.sequence;
-    // A file without a valid header must be searched if it has data. If the log may have continued in another segment,
-    // search it even if it starts with zeros.
+    // A file without a valid header may hold batches that were acknowledged, so search it for them if its first data
+    // block is not empty. If the log may have continued in another segment, search it in any case, because damage may
+    // have zeroed that block.
     const bool may_hold_more = head.check != HeaderCheck::valid && (log_.may_end_segment || !is_blank(block));
     const bool is_suspect = is_newer || lost_its_header || may_hold_more;
     if (is_suspect && !look_in(slot, block_bytes)) return false;

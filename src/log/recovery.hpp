@@ -70,7 +70,8 @@ struct RecoveredLog {
   std::uint32_t chain = 0;
   std::uint64_t next_segment_sequence = 1;
   Incarnation next_incarnation{1};  // An incarnation greater than that of any process that ever wrote to this log.
-  // Whether the next batch may have been written to another segment. If so, a lost segment file could have held it.
+  // Whether the writer may have switched to a new segment after the last recovered batch. If so, a missing segment file
+  // could have held later entries, and the log cannot be assumed to end here.
   bool may_end_segment = true;
 
   // The following fields are statistics that are logged for the operator.

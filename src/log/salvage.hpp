@@ -34,7 +34,7 @@ struct SalvagedLog {
   std::uint64_t log_id = 0;
   Incarnation next_incarnation{1};  // An incarnation greater than any that was found in the files.
 
-  // The last term and vote, or nullopt if they and the end of the log cannot be proven.
+  // The last term and vote that the log recorded. It is nullopt if the damage could hide a later vote or later entries.
   std::optional<core::HardState> hard_state;
   Index last_index;  // The index of the log's last entry. It is valid only if `hard_state` is set.
   Term last_term;    // The term of the entry at `last_index`, or zero if it is unknown.
@@ -58,8 +58,9 @@ struct SalvagedLog {
 // A segment file that is truncated to this size keeps its header and its first batch header, which show what the file
 // was used for.
 inline constexpr std::uint32_t spare_slot_kept_bytes = 8192;
-// Returns the segment files that may be truncated to spare_slot_kept_bytes. A later salvage() still finds the same end
-// of the log, the same vote and the same entries above `upto`. Returns no files if the vote is not proven.
+// Returns the segment files of a damaged log that may be truncated to spare_slot_kept_bytes to free disk space. Reading
+// the log again afterwards yields the same last index, the same vote and the same entries above `upto`. Returns no
+// files if `log.hard_state` is unknown.
 [[nodiscard]] std::vector<Slot> spare_slots(const SalvagedLog& log, Index upto);
 
 }  // namespace whitewater::log

@@ -1,10 +1,11 @@
-// This file determines where a damaged log ended. A "run" is one incarnation of the process, and a batch is "vouched
-// for" if a later header's `durable_upto` covers it. The steps are:
-// 1. Start at the newest position that its own run has vouched for. No recovery can have dropped that position.
-// 2. Follow the intact batches along the checksum chain, as recovery would. What follows is a torn write or damage.
-// 3. If a later batch was vouched for, or the vote is unknown at this position, skip the gap and continue. Only batches
-//    and headers of the newest run count here, because recovery has dropped those of earlier runs.
-// 4. Accept the end only if no unreadable block could hide a later batch.
+// This file determines the last entry, term and vote of a damaged log. A "run" is the time from one start of the
+// process to the next. A batch is "vouched for" if the `durable_upto` field of a later header shows that it was
+// durable. The steps are:
+// 1. Start at the newest batch that a header of the same run vouches for. No recovery can have dropped that batch.
+// 2. Follow the intact batches that continue it, as recovery would, up to a torn or damaged one.
+// 3. If a later batch was vouched for, or the batches so far do not show the term and vote, skip the damaged part and
+//    repeat step 2. Resume only at data of the newest run, because recovery has dropped such data of earlier runs.
+// 4. Accept the result only if no unreadable block could hide a later batch.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -31,8 +32,8 @@ class EndProof {
 
   std::optional<ProvenEnd> run() {
     const std::uint64_t vouched = seen_.runs.rbegin()->second.vouched_max;
-    // Each run of the process starts with everything that earlier runs made durable. So give up if an earlier run
-    // recorded a higher durable position than the newest run.
+    // The `durable_upto` values in the headers never decrease across restarts. If an earlier process wrote a higher one
+    // than the newest process, the newest data is missing, and the end of the log cannot be determined.
     const auto is_ahead = [vouched](const auto& run) { return run.second.vouched_max > vouched; };
     if (std::any_of(seen_.runs.begin(), seen_.runs.end(), is_ahead)) return std::nullopt;
 
@@ -72,8 +73,9 @@ class EndProof {
                                 [sequence](const SeenBatch& batch) { return batch.point.sequence < sequence; });
   }
 
-  // Returns whether a recovery dropped this batch. That is the case if a later run of the process wrote a
-  // `durable_upto` below the batch's sequence number, because that run then started before this batch.
+  // Returns whether the recovery at a later restart dropped this batch. A restarted process counts all recovered
+  // batches as durable. So if it wrote a `durable_upto` below this batch's sequence number, it had not recovered this
+  // batch.
   [[nodiscard]] bool was_dropped(const SeenBatch& batch) const {
     return std::any_of(seen_.runs.upper_bound(batch.incarnation), seen_.runs.end(),
                        [&](const auto& run) { return run.second.vouched_min < batch.point.sequence; });
@@ -89,8 +91,8 @@ class EndProof {
     return found;
   }
 
-  // Returns the first position at or after `sequence` for which the newest run of the process left an intact batch or a
-  // segment header.
+  // Returns the first point in the log, at or after the batch number `sequence`, that has an intact batch or segment
+  // header. Only data written since the process last restarted counts.
   [[nodiscard]] std::optional<ChainPoint> point_behind(std::uint64_t sequence) const {
     const auto batch = std::find_if(batches_from(sequence), seen_.batches.end(),
                                     [&](const SeenBatch& b) { return b.is_whole && b.incarnation == newest_run_; });
@@ -101,8 +103,8 @@ class EndProof {
     return header == seen_.headers.end() ? batch->point : std::min(batch->point, header->first);
   }
 
-  // Returns the hard state at `point`, following the batch chain backwards if necessary. It also records in
-  // oldest_used_ how far back the chain is needed to know the vote and the last entry.
+  // Returns the term and vote as of the batch at `point`, reading earlier batches if that one does not contain them. It
+  // also lowers `oldest_used_` to the oldest batch that is needed to know the vote and the last log entry.
   std::optional<core::HardState> hard_state_at(ChainPoint point) {
     std::optional<core::HardState> state;
     for (bool knows_last = false; !state || !knows_last;) {
@@ -126,7 +128,8 @@ class EndProof {
     return {batch->segment_sequence, batch->end_bytes, batch->may_end_segment};
   }
 
-  // Returns whether the newest run of the process wrote anything after the position `end`.
+  // Returns whether the log files hold a batch or segment header after `end` that was written since the process last
+  // restarted.
   [[nodiscard]] bool has_tail(ChainPoint end) const {
     return point_behind(end.sequence + 1) ||
            std::any_of(batches_from(end.sequence + 1), seen_.batches.end(),
@@ -137,14 +140,16 @@ class EndProof {
     return std::any_of(seen_.slots.begin(), seen_.slots.end(), [](const SeenSlot& s) { return !s.unreadable.empty(); });
   }
 
-  // Returns whether the segment file was never used, or was last used before the segment in which the log ends.
+  // Returns whether the file `slot` cannot hold anything after the end of the log. That is the case if it was never
+  // used, or holds an older segment than the one that `next` points into.
   [[nodiscard]] static bool is_past(const SeenSlot& slot, const NextPlace& next) {
     if (slot.header_sequence == 0) return slot.begins_blank && slot.segment_sequence == 0;
     return slot.segment_sequence < next.segment_sequence;
   }
 
-  // Returns whether an unreadable block could hide a later part of the log. Data after the end counts as a torn write
-  // only if every block that could prove it durable is readable.
+  // Returns whether an unreadable block could hide batches at or after `next`, where the log appears to end. `has_tail`
+  // means that some data was found after that point. Such data may be a torn write or may have been acknowledged, so
+  // every block that could show which must be readable.
   [[nodiscard]] bool may_hide_more(const NextPlace& next, bool has_tail) const {
     const auto is_own = [&](const SeenSlot& slot) { return slot.header_sequence == next.segment_sequence; };
     const bool is_slot_known = std::any_of(seen_.slots.begin(), seen_.slots.end(), is_own);
@@ -168,7 +173,8 @@ class EndProof {
 
   const Survey& seen_;
   const std::uint64_t newest_run_;
-  std::uint64_t oldest_used_ = 0;  // The lowest batch sequence number on which the proof of the log's end depends.
+  // The sequence number of the oldest batch that was needed to determine the log's last entry, term and vote.
+  std::uint64_t oldest_used_ = 0;
 };
 
 }  // namespace
