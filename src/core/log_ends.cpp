@@ -6,8 +6,8 @@
 namespace whitewater::core {
 namespace {
 
-// Limits the size of `histories_`, which grows as members join and leave. Exceeding it is safe: for a member without a
-// history, all of its log counts in elections, with no exempt entries.
+// Limits the size of `histories_`, which has an element for each peer that has completed a handshake with this process.
+// Omitting a peer is safe and only makes elections stricter: a candidate must then match that peer's entire log.
 constexpr std::size_t histories_max = 1024;
 
 }  // namespace
@@ -20,8 +20,8 @@ void LogEnds::on_handshake(base::Instant now, NodeId member, EntryId end) {
 
 void LogEnds::on_round(base::Instant now, const std::map<NodeId, EntryId>& answers, EntryId own) {
   for (auto& [member, told] : told_) {
-    // A member counts as silent only after its second missed polling round, because the first round may have started
-    // before its handshake.
+    // Another member counts as silent only after it has missed two polling rounds. The first round may have started
+    // before that member connected, in which case it was never asked.
     told.is_silent = std::exchange(told.has_missed_round, true) && now - told.heard_at >= patience_;
   }
   for (const auto& [member, end] : answers) told_.insert_or_assign(member, Told{end, now});
@@ -47,13 +47,15 @@ void LogEnds::on_leader(NodeId leader, Term term) {
   }
 }
 
-// Returns the entry of `member`'s log that a candidate must reach to get this member's vote. This is normally `end`,
-// the last entry of that log.
+// Returns the entry of `member`'s log that a candidate must reach to get this node's vote. This is normally `end`, the
+// last entry of that log.
 //
-// If `member` is the leader that this member follows, only the entries that this member may have acknowledged before
-// its restart matter. These are the entries that the leader held at its first handshake with this process, and the
-// entries that it inherited from earlier leaders. The leader created all later entries after this process started. If
-// this member's log (`own`) ends in one of the leader's terms, it already holds the inherited entries.
+// If `member` is this node's leader, a candidate needs only the entries that this node may have acknowledged and then
+// lost in a restart:
+// 1. The entries that the leader held at its first handshake with this process.
+// 2. The entries that the leader inherited from earlier leaders. This node already has them if its last entry, `own`,
+//    is from one of the leader's terms.
+// The leader created all other entries after this process started, so a restart cannot have lost them.
 EntryId LogEnds::binding_end(NodeId member, EntryId end, EntryId own) const {
   const auto history = histories_.find(member);
   if (member != followed_.leader || history == histories_.end() || end.term > followed_.last) return end;

@@ -1,10 +1,11 @@
 // LogEnds tracks the last log entry of each other member, for as long as that member responds. This member does not
-// help to elect a candidate with an older log. The reason is that it may have acknowledged the newer entries before its
-// disk lost them (docs/decisions/0011). LogEnds is plain data that Node owns, and it is never stored on disk.
+// vote for a candidate whose log is older than one of those logs. The reason is that this member may have acknowledged
+// the newer entries and then lost them with its disk (docs/decisions/0011). LogEnds is plain data that Node owns, and
+// it is never stored on disk.
 //
-// The rule exempts the entries that this member's leader has appended since its first handshake with this process. This
-// member cannot have acknowledged them before its restart. So if a leader could not send its last entries, its
-// followers can elect a new leader without them.
+// A candidate does not need the entries that the leader appended after its first handshake with this process. Those
+// entries were created after this member restarted, so it cannot have acknowledged and lost them. If a leader fails to
+// replicate its last entries, its followers can therefore still elect a new leader.
 #pragma once
 
 #include <map>
@@ -17,11 +18,12 @@ namespace whitewater::core {
 
 class LogEnds {
  public:
-  // A member's log stops counting once the member has missed two polling rounds and has been silent for `patience`.
+  // Candidates no longer have to match another member's log once that member has missed two polling rounds and has been
+  // silent for `patience`.
   explicit LogEnds(base::Duration patience) : patience_(patience) {}
 
-  // Records the last log entry that `member` reported in a handshake. A member that has stopped responding to polls
-  // does not count again because of a handshake, since the network may work in only one direction.
+  // Records the last log entry that `member` reported in a handshake. If the member has stopped responding to polls,
+  // elections keep ignoring its log despite the handshake, because the network may work in only one direction.
   void on_handshake(base::Instant now, NodeId member, EntryId end);
   // Records the result of one polling round. `answers` holds the last log entry of each member that responded, and
   // `own` is the last entry of this member's log.
@@ -34,8 +36,9 @@ class LogEnds {
   // Records that this member has heard from `leader`, which leads in `term`.
   void on_leader(NodeId leader, Term term);
 
-  // Returns the newest entry that a candidate's log must reach to get this member's vote. The index is 0 if no other
-  // member responds. `own` is the last entry of this member's log.
+  // Returns the entry that a candidate's log must reach to get this member's vote. It is the newest last entry among
+  // the other members that still respond, apart from exempt entries of the leader (see binding_end()). Its index is 0
+  // if no other member responds. `own` is the last entry of this member's log.
   [[nodiscard]] EntryId newest(EntryId own) const;
 
  private:
@@ -51,8 +54,8 @@ class LogEnds {
     NodeId leader;
     Term first;
     Term last;
-    // The last entry of the leader's log when it campaigned in term `first`. It is set only if this member received
-    // that vote request.
+    // The last entry of `leader`'s log when it campaigned for the first of its consecutive terms. It is set only if
+    // this member received that vote request.
     std::optional<EntryId> elected_with;
   };
   // What this process has learned about another member's log since it started.

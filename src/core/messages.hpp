@@ -53,7 +53,9 @@ struct Heartbeat {
   std::uint64_t read_round = 0;  // The id of this broadcast of heartbeats. Ids increase and are never reused.
   // Every member holds all entries up to this index, so the receiver need not keep them in its log for other members.
   Index released;
-  Index leader_commit{};  // The leader's uncapped commit index, which shows the follower how far it lags behind.
+  // The leader's commit index. Unlike `commit`, it may be past the end of the follower's log, so it shows the follower
+  // how far it lags behind.
+  Index leader_commit{};
   // The newest committed entry that each member of the leader's configuration has acknowledged. Only periodic
   // heartbeats carry this list; it is empty in heartbeats that are sent for reads.
   std::vector<Acknowledged> acknowledged{};
@@ -111,7 +113,7 @@ struct ReadIndexResponse {
 // A health report that every member sends to every other member, which replies with a PulseAnswer. replica::SicknessFsm
 // handles both messages. They carry no term and never reach the Node.
 struct Pulse {
-  std::uint64_t round = 0;  // The sequence number of this pulse. It increases until the sender restarts.
+  std::uint64_t round = 0;  // The sequence number of this health report. It increases until the sender restarts.
   NodeId leader{};
   std::vector<NodeId> late{};  // The members that respond to the sender much more slowly than a majority does.
   std::uint32_t write_age_ms = 0;

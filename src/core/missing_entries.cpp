@@ -45,25 +45,27 @@ void Node::on_log_ends(base::Instant now, const std::map<NodeId, EntryId>& ends)
 }
 
 // Gives up this member's vote in `term`, because it may have voted in that term and forgotten. The abstention is
-// persisted, because no peer may be reachable to report the term after the next restart. It also overwrites a stored
-// vote. An old copy of the disk may hold a vote that the original lost in a crash before it voted for another
-// candidate.
+// persisted, because no peer may be reachable to report the term after the next restart.
+//
+// Even a stored vote is overwritten, because the disk may be an old copy. After the copy was taken, the member may have
+// lost that vote in a crash and then voted for another candidate.
 void Node::abstain(Term term) {
   if (term.is_zero() || term < hard_state_.term) return;
   set_term(term);
   hard_state_.vote = abstention;
 }
 
-// Abstains from voting in a term that a peer reports after this member's startup handshakes have finished. The report
-// is ignored once this member leads, or has accepted an append from a leader.
+// Handles a term that a peer reports once this member is already running. The member gives up its vote in that term,
+// because it may have voted and forgotten. The report is ignored once this member leads, or has accepted an append from
+// a leader.
 void Node::note_known_term(Term term) {
   if (!matched_term_.is_zero() || role_ == Role::leader || term > term_max) return;
   if (term <= hard_state_.term) {
     if (role_ != Role::candidate) abstain(term);
     return;
   }
-  // With lease_reads, this member may have promised the leader of `term` not to vote for an election timeout. Keep that
-  // promise across the change of term.
+  // With lease_reads, a member that has heard from a leader must not vote until one election timeout has passed.
+  // become_follower() would lift that restriction with the new term, so restore it afterwards.
   const bool has_promised = heard_leader_ && options_.lease_reads;
   become_follower(term, NodeId{});
   heard_leader_ = has_promised;
@@ -85,9 +87,9 @@ void Node::note_missing(const EntryId& entry, bool was_acknowledged) {
   missing.was_acknowledged = missing.was_acknowledged || was_acknowledged;
 }
 
-// Appends entries that were fetched from another member, and replaces the local entries that conflict with them. This
-// is safe because a more up-to-date log holds every entry that this member has helped to commit (thesis §3.6.3). The
-// same is true of any log that holds later committed entries.
+// Appends entries that were fetched from another member, and replaces the local entries that conflict with them. The
+// other member's log is either more up to date than this one, or holds later committed entries. In both cases it
+// contains every entry that this member has helped to commit, so the replacement is safe (thesis §3.6.3).
 void Node::on_fetched(base::Instant now, Fetched fetched) {
   WW_ASSERT(now >= now_);
   now_ = now;
@@ -102,12 +104,13 @@ void Node::on_fetched(base::Instant now, Fetched fetched) {
   const Index last = prev.index + entries.size();
   std::erase_if(entries, [&](const Entry& entry) { return log_.matches(entry.index, entry.term); });
   if (!entries.empty()) {
-    // The fetched entries conflict with committed ones. So the other log only looks newer, and a later leader has
-    // superseded it.
+    // Ignore fetched entries that would replace committed ones. They come from a stale log, whose entries a later
+    // leader has already overwritten.
     if (entries.front().index <= committed_) return;
     const bool replaces = entries.front().index <= log_.last_index();
-    // Move to the next term if uncommitted entries replace local ones, because the current term's leader may still
-    // count this member's acknowledgement of the replaced entries.
+    // Move to the next term before local entries are overwritten with fetched entries that are not known to be
+    // committed. Otherwise the current term's leader could still count this member's acknowledgement of the overwritten
+    // entries.
     const Term own = replaces && uncommitted_end && matched_term_ == term() ? term().next() : term();
     const Term next = std::max(own, entries.back().term);
     if (role_ != Role::follower || next > term()) become_follower(next, NodeId{});
@@ -123,12 +126,13 @@ void Node::on_fetched(base::Instant now, Fetched fetched) {
 // detects a lost log tail even while all other members are down.
 void Node::note_lost_entries() {
   for (const auto& [member, entry] : acknowledged_.all()) {
-    // Skip ids that are not in this cluster. They were recorded before the cluster was forced or copied, and refer to
-    // entries that this cluster will never have.
+    // Skip members that are not in the current configuration. Their acknowledgements date from before a
+    // force-new-cluster or from the cluster that this data was copied from, so this cluster will never have those
+    // entries.
     if (member == options_.id || configuration().contains(member)) note_missing(entry, member == options_.id);
   }
-  // The disk may have lost the term together with the entries. Move up to the missing entry's term, so that this member
-  // does not acknowledge entries from a leader of an earlier term.
+  // If the disk has lost a committed entry, it may have lost the current term as well. Move up to that entry's term, so
+  // that this member does not acknowledge appends from a leader of an earlier term.
   if (missing_) abstain(missing_->entry.term);
 }
 

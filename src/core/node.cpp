@@ -242,7 +242,8 @@ void Node::set_term(Term term) {
 void Node::become_follower(Term term, NodeId leader) {
   if (role_ == Role::leader) {
     note_acknowledged();
-    // As a follower, this member must not count its own earlier promise as the leader's copy of an entry.
+    // On a follower, `promised_` means that the leader's disk holds the entries up to it. Clear the value that this
+    // member set as leader, or it would count its own disk twice towards a majority.
     promised_ = {};
     for (const ReadRequest& read : reads_.take_all()) {
       if (read.origin == options_.id) {
@@ -295,8 +296,8 @@ void Node::truncate_log(Index from) {
 }
 
 // Adjusts the writes in flight after a truncation, so that their completion does not mark entries from `from` on as
-// durable. This applies even if an identical entry is appended again, because the disk holds other entries at that
-// position until the later writes finish (hazard S17).
+// durable. That would be wrong even if a truncated entry is later appended again. A write queued in between overwrites
+// the entry on disk, so the entry is durable only once its new write finishes (hazard S17).
 void Node::replace_pending_writes(Index from) {
   for (PendingPersist& pending : pending_persists_) {
     if (pending.last < from) continue;
@@ -347,8 +348,8 @@ void Node::on_stall(base::Instant now) {
   for (auto& [id, progress] : progress_) progress.forget_lease();
   if (role_ == Role::leader) return;
   if (options_.lease_reads) {
-    // If the clock jumped forward, this member's promise to its leader not to vote would expire too early. Restart that
-    // period now.
+    // Lease reads require that a follower does not vote for one election timeout after it has heard from its leader. A
+    // forward jump of the clock would cut that wait short, so restart it now.
     heard_leader_ = true;
     leader_contact_ = now_;
     restart_election_timer();
@@ -473,8 +474,9 @@ base::Instant Node::next_deadline() const {
   if (role_ != Role::leader) return election_deadline_;
   base::Instant deadline = std::min(heartbeat_deadline_, quorum_deadline_);
   if (transfer_target_) deadline = std::min(deadline, transfer_deadline_);
-  // Wake up when a ReadIndex round that went to only some voters must be sent to all. The deadline is also kept between
-  // two such rounds, so that the timer need not be set again for each round.
+  // Wake up at `patience_end_`, when an unconfirmed ReadIndex round that went to only some voters must be sent to all.
+  // Keep that wake-up even after the round is confirmed, so that the timer is not cancelled and set again for every
+  // round.
   if (is_round_narrow_ && (reads_.is_running() || now_ < patience_end_)) deadline = std::min(deadline, patience_end_);
   if (is_in_burst()) deadline = std::min(deadline, burst_end_);
   return deadline;

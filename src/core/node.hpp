@@ -82,8 +82,8 @@ struct NodeOptions {
 // already and forgotten.
 inline constexpr NodeId abstention{UINT64_MAX};
 
-// The limit on the appends to one follower, and on the ReadIndex rounds, that may be in flight through
-// NodeOptions::pipeline_interval.
+// With NodeOptions::pipeline_interval, a leader may send a request before earlier ones are answered. This constant then
+// limits the unanswered appends to each follower, and also the unanswered ReadIndex rounds.
 inline constexpr std::size_t pipelined_max = 512;
 
 struct NodeStart {
@@ -104,8 +104,9 @@ struct NodeStart {
   std::vector<Acknowledged> acknowledged{};
   // The committed entry that this member's log was known to lack before the restart (Node::missing()).
   std::optional<MissingEntry> missing{};
-  // Set if the store is damaged. In that case `applied` may be any index that is known to be committed. `configuration`
-  // is then the configuration at the earlier index `damaged_at`, and may be empty.
+  // Set only if the key-value store is damaged. The `configuration` field then holds the configuration at this index,
+  // and may be empty. The `applied` field then holds some later index that is known to be committed, even if the store
+  // never applied it.
   std::optional<Index> damaged_at{};
   // The saved summary of the log's terms, which is passed to lineage_of(). If it has no spans, the lineage is built
   // from the log alone.
@@ -115,15 +116,15 @@ struct NodeStart {
 // The point at which another member's log diverges from this member's log (docs/decisions/0011).
 struct Fork {
   Index index;  // The index of the first entry that is known to differ between the two logs.
-  // The term of the append request that revealed the fork. It is zero if the fork was found by comparing lineages from
-  // a handshake.
+  // The term of the append request that revealed that the two logs differ. It is zero if the difference was found by
+  // comparing the log summaries that members exchange in a handshake.
   Term seen_in_term{};
 };
 
 // The free space in this member's log.
 struct LogRoom {
   std::uint64_t bytes = ample_room_bytes;  // The number of bytes that can be appended before the log is full.
-  // The number of bytes of commands from the leader that the log still accepts once it is full.
+  // The spare space, in bytes, that a follower may still fill with the leader's commands after its log counts as full.
   std::uint64_t reserve_bytes = 0;
 };
 
@@ -152,8 +153,9 @@ struct Persist {
   std::vector<Entry> entries;
 };
 
-// A request to read entries from disk because they are no longer in memory. They are for the follower `peer`, or for
-// this member's repaired store if `peer` is its own id. The owner passes the entries to on_log_read().
+// A request to read log entries from disk because they are no longer in memory. The entries are to be sent to the
+// follower `peer`. If `peer` is this member itself, they are instead applied to its store, which is catching up after a
+// repair. The caller passes the entries to Node::on_log_read().
 struct LogRead {
   NodeId peer;
   Index first;
@@ -165,8 +167,9 @@ struct ReadResult {
   // The read index. It is unset if the read was refused because the leader changed or is unknown, and the caller must
   // then start a new read.
   std::optional<Index> index;
-  // The term of the leader that confirmed the read. The entry at `index` may never be committed, so the read may also
-  // be served once an entry of a later term is applied.
+  // The term of the leader that confirmed the read. The entry at `index` may still be uncommitted, and a new leader may
+  // discard it. So the read may also be served once an entry of a later term is applied, because every entry committed
+  // in this term precedes that one.
   Term term{};
 };
 
@@ -254,8 +257,8 @@ class Node {
   // Reports that all connections to `peer` have closed and that a new handshake has failed. If `peer` is the leader, an
   // election starts without waiting for the election timeout.
   void on_peer_gone(base::Instant now, NodeId peer);
-  // Sets whether every member's protocol version supports promises (AppendRequest::promised) and reports the end of its
-  // log. The leader sends promises only if all do.
+  // Sets whether every member's protocol version supports AppendRequest::promised and reports the end of its log. Only
+  // then does the leader tell followers which entries are durable on its disk, so that they can commit early.
   void set_all_know_promises(bool do_all_know) { do_all_know_promises_ = do_all_know; }
   // Handles the Raft state that `member` reported in its handshake. This may change missing(). The owner must make that
   // change durable before it sends anything from the next Output.
@@ -267,8 +270,8 @@ class Node {
   // Sets or clears the error, such as no_space, that applies while the log is full. While it is set, a leader refuses
   // proposals with that error, and a follower accepts commands only as far as they fit into the log's reserve.
   void set_refusal(std::optional<base::Errc> reason) { refusal_ = reason; }
-  // Sets the free space that the on-disk log reports. Node subtracts the entries of the next Persist, which that log
-  // has not seen yet.
+  // Sets the free space that the on-disk log reports. Node reduces it by the size of the entries that it has appended
+  // in memory but not yet handed to that log.
   void set_room(LogRoom room);
   // Sets whether this member's disk is stalled. A stalled leader transfers the leadership to a responsive member, and
   // steps down if the transfer fails. Neither step needs the disk. A stalled follower does not campaign, because its
@@ -286,9 +289,9 @@ class Node {
   // and keeps up with the log.
   bool transfer_leadership_to(base::Instant now, const std::set<NodeId>& members);
 
-  // Makes this leader step down without a leadership transfer, which would require its entries to reach a follower. It
-  // asks a follower to campaign immediately. This member's longer log would win the election again, so it does not
-  // campaign until it hears from another leader or several election timeouts have passed.
+  // Makes this leader step down, and asks a follower to campaign immediately. Unlike a leadership transfer, this works
+  // even if the leader's entries do not reach any follower. This member's longer log would win the election again, so
+  // it does not campaign until it hears from another leader or several election timeouts have passed.
   void resign(base::Instant now);
 
   // Returns the configuration that `change` would produce, or the error with which the leader would refuse it. It
@@ -366,8 +369,8 @@ class Node {
   // Returns the highest index that a quorum would hold if the leader's whole log were already durable on its own disk.
   // Returns zero if this member is not the leader.
   [[nodiscard]] Index replicated_index() const;
-  // Returns the newest committed entry that this member has learned of and that its log lacks. It is empty once the log
-  // holds the entry. The owner must persist it across restarts.
+  // Returns the newest entry that is known to be committed but is missing from this member's log, or nullopt if there
+  // is none. The caller must persist the value and pass it back as NodeStart::missing after a restart.
   [[nodiscard]] const std::optional<MissingEntry>& missing() const { return missing_; }
   [[nodiscard]] bool holds(const EntryId& committed) const;
   // Returns the members whose logs have diverged from this member's committed history. This member exchanges no
@@ -451,10 +454,11 @@ class Node {
   void on_read_back(std::vector<Entry> entries);
   void fill_read_back(Output& output);
 
-  // These functions let a follower commit an entry that the leader has promised to be on its disk. They are defined in
-  // promises.cpp.
+  // These functions let a follower commit an entry early, once the leader has reported that the entry is durable on the
+  // leader's disk. They are defined in promises.cpp.
   [[nodiscard]] bool is_majority_with(NodeId follower) const;
-  // Returns the index that the leader should now report to `follower` as durable (promise), or zero if there is none.
+  // Returns the index up to which the leader should now tell `follower` that the leader's own log is durable, so that
+  // the follower can commit early. Returns zero if there is nothing to report.
   [[nodiscard]] Index due_promise(NodeId follower, const Progress& progress) const;
   [[nodiscard]] Index make_promise(NodeId follower, Progress& progress);
   [[nodiscard]] Index read_index() const;
@@ -589,8 +593,8 @@ class Node {
   bool has_met_restored_majority_ = false;
 
   bool do_all_know_promises_ = false;
-  // The highest index that the leader has promised in this term to be on its disk. A leader tracks the promises that it
-  // has sent, and a follower those that it has received.
+  // The highest index that the leader has reported in this term as durable on its own disk (AppendRequest::promised). A
+  // leader tracks the reports that it has sent, and a follower those that it has received.
   Index promised_;
   // The leader that sent `promised_`. It is kept separately, because a follower clears `leader_` when the leader exits
   // or times out.
@@ -600,7 +604,8 @@ class Node {
 
   base::Instant failover_end_;
   base::Instant next_failover_;
-  // True while this member intends to campaign in the current fast failover, and has not yielded to another voter.
+  // True while this member intends to campaign early because it has detected that the leader's process exited. It is
+  // cleared when this member grants its pre-vote to another voter instead.
   bool has_turn_ = false;
   std::map<NodeId, KeptPreVote> kept_pre_votes_;
 
@@ -646,8 +651,9 @@ class Node {
   // The number of consecutive proposals in the current burst of writes, each of which arrived before `burst_end_` or
   // while entries were uncommitted.
   std::size_t burst_writes_ = 0;
-  // The time at which the current burst of writes ends. It is one to four times commit_notice_delay after the last
-  // commit.
+  // Until this time, a leader that is receiving writes in quick succession does not send the commit index in a separate
+  // message. It is commit_notice_delay after the last commit, or up to four times that if the commit covered many
+  // entries.
   base::Instant burst_end_;
   // The index of the last no-op or configuration entry. All followers are notified of its commitment without delay.
   Index awaited_by_all_;

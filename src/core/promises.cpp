@@ -13,21 +13,21 @@ namespace whitewater::core {
 bool Node::is_majority_with(NodeId follower) const {
   if (!do_all_know_promises_ || !has_committed_in_term()) return false;
   if (has_uncommitted_change() || configuration().is_joint()) return false;
-  // A leader that is no longer a voter makes no promises to followers. It might end up as the only holder of a promised
-  // entry, and it could not be elected again.
+  // A leader that is no longer a voter does not let followers commit early. It might end up as the only holder of an
+  // entry that a follower has committed, and it could not be elected again.
   if (!configuration().is_voter(options_.id)) return false;
   return is_quorum(configuration(), [&](NodeId id) { return id == options_.id || id == follower; });
 }
 
-// Returns the index that the leader should now report to `follower` as durable (promise), or zero if there is none. The
-// leader promises only entries that the follower's clients wait for, because all reads have to wait for promised
-// entries too.
+// Returns the index up to which the leader should now tell `follower` that the leader's own log is durable, or zero if
+// there is nothing to report. The follower may commit such entries before the leader knows, so every later read must
+// wait for them. To keep reads fast, only entries that the follower's clients wait for are reported.
 Index Node::due_promise(NodeId follower, const Progress& progress) const {
   const Index index = std::min({log_.durable_index(), progress.awaited(), progress.next().prev()});
   if (index <= std::max(committed_, progress.promised())) return {};
   if (options_.lease_reads || progress.state() != Progress::State::replicate) return {};
-  // Promise an entry only while every voter has log space. If this follower fails, another voter must be able to store
-  // the entry, or all reads would block.
+  // Let the follower commit early only while every voter has log space. Later reads wait until the entry at `index` is
+  // committed, so another voter must be able to store it if this follower fails.
   return is_majority_with(follower) && do_all_voters_have_room() ? index : Index();
 }
 
@@ -46,15 +46,16 @@ void Node::commit_promised() {
   const Index index = std::min(promised_, log_.durable_index());
   if (index <= committed_ || !log_.matches(index, hard_state_.term)) return;
   set_committed(index);
-  // Record that both the leader and this member hold the committed entry. The leader may crash before its heartbeats
-  // report that.
+  // Record that both the leader and this member hold the entry that was just committed. If the leader later restarts on
+  // a disk that has lost the entry, this record tells it so. Heartbeats normally supply the record, but the leader may
+  // crash before it sends the next one.
   acknowledged_.note(promiser_, {index, hard_state_.term});
   acknowledged_.note(options_.id, {index, hard_state_.term});
 }
 
-// Drops a leader's unused promise (its statement that entries are on its disk) when that leader reconnects. The leader
-// may have restarted on an older disk. The handshake tells it which committed entries it once held, and would not cover
-// an entry that this member commits afterwards.
+// When the leader `peer` reconnects, forgets which entries it has reported as durable, because it may have restarted on
+// an older copy of its disk. The handshake warns the leader only about lost entries that are already committed. If this
+// member committed another entry based on the old report, the leader would not learn that it has lost that entry.
 void Node::forget_promise_of(NodeId peer) {
   if (role_ != Role::leader && peer == promiser_) promised_ = {};
 }

@@ -35,19 +35,22 @@ class ReadRounds {
   // Moves the waiting reads into a new batch with the read index `index`. Only the next heartbeat round or a later one
   // can confirm the batch. At least one read must be waiting.
   void start(Index index);
-  // Records that member `id` has answered a heartbeat of `round`. Returns true if the response counts towards
-  // confirming the oldest batch.
+  // Records that member `id` has answered a heartbeat of `round`. Returns true if the response counts towards the
+  // quorum that the oldest batch of linearizable reads is waiting for.
   bool on_ack(NodeId id, std::uint64_t round);
-  // Returns true if member `id` has answered a heartbeat that confirms the oldest batch.
+  // Returns true if member `id` has confirmed this leader for the oldest batch of linearizable reads, by answering a
+  // heartbeat that was sent after the batch began.
   [[nodiscard]] bool has_ack(NodeId id) const;
-  // Removes the oldest batch and returns its reads. Call it once a quorum has confirmed that batch.
+  // Removes the oldest batch of linearizable reads and returns its reads. Call it once a quorum has confirmed the
+  // leadership for that batch.
   std::vector<ConfirmedRead> finish();
   // Removes and returns all reads, both waiting and in flight. It is called when the leadership is lost.
   std::vector<ReadRequest> take_all();
 
  private:
   struct Batch {
-    std::uint64_t round;  // The first heartbeat round whose responses can confirm this batch.
+    // The first heartbeat round whose responses confirm the leadership for this batch of linearizable reads.
+    std::uint64_t round;
     Index index;
     std::vector<ReadRequest> reads;
   };
