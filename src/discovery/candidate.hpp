@@ -21,15 +21,15 @@
 
 namespace whitewater::discovery {
 
-// The maximum number of candidates that are kept, or taken from one lookup. It is far above the limit of 64 members in
-// a configuration, so that stale names fit too.
+// The maximum number of peer addresses that discovery keeps, or takes from one query to a source such as DNS. It is far
+// above the limit of 64 members in a configuration, so that stale names fit too.
 inline constexpr std::size_t candidates_max = 256;
 // The maximum length of the bootstrap token. All members of a cluster get the same token, which keeps them apart from
 // the members of other clusters that they can reach.
 inline constexpr std::size_t token_bytes_max = 256;
 inline constexpr std::size_t addresses_per_candidate_max = 16;
-// How long a candidate is kept after successful lookups have stopped returning it. This is longer than the restart of
-// one pod takes in a rolling update.
+// How long discovery keeps a peer's address after its source, such as DNS, has stopped listing it. This is longer than
+// the restart of one pod takes in a rolling update.
 inline constexpr base::Duration candidate_keep = base::seconds(600);
 
 // Returns the number after the last '-' in `name`, such as 2 for "whitewater-2". Returns nullopt unless that number has
@@ -108,7 +108,8 @@ class CandidateBook {
  public:
   CandidateBook(std::string source, std::string absence);
 
-  // Marks the candidates as a fixed list of the initial members, whose length is then the expected number of members.
+  // Marks the discovered peers as a fixed list of the cluster's initial members. The length of the list is then the
+  // expected number of members.
   void treat_as_list() { set_.is_list = true; }
   // Records the result of a successful lookup. An empty `peers` counts as a failure. Returns true if the set of
   // addresses has changed.
@@ -117,7 +118,8 @@ class CandidateBook {
   // valid for as long as lookups fail.
   void on_failure(std::string reason, std::string next_step = {});
   [[nodiscard]] const PeerSet& set() const { return set_; }
-  // Returns the number of candidates in the latest successful lookup, not counting those kept from earlier lookups.
+  // Returns the number of peer addresses in the latest successful discovery result, not counting those kept from
+  // earlier results.
   [[nodiscard]] std::size_t newest_count() const { return newest_count_; }
 
  private:

@@ -22,7 +22,9 @@ struct RefreshOptions {
   // The upper bound on any delay while the member is looking for peers, regardless of the other options.
   base::Duration looking_cap = base::seconds(5);
   base::Duration formed_min = base::seconds(5);
-  base::Duration formed_max = base::seconds(300);  // The upper bound on the TTL. A longer TTL is reduced to this value.
+  // Once the cluster is formed, the TTL of the last discovery result sets the delay until the next lookup. A longer TTL
+  // is reduced to this value.
+  base::Duration formed_max = base::seconds(300);
   // The maximum percentage by which jitter randomly lengthens or shortens a delay. `looking_cap` still applies
   // afterwards.
   std::uint32_t jitter_percent = 20;
@@ -48,7 +50,8 @@ class RefreshFsm {
   bool is_formed_ = false;
   bool is_first_ = true;
   bool has_failed_ = false;
-  // The backoff while the member is looking for peers. with_jitter() adds its jitter, as for the other delays.
+  // The backoff between lookups while the member is looking for peers. It has no jitter of its own, because
+  // next_delay() adds that.
   base::Backoff backoff_;
   base::Duration ttl_{0};
 };

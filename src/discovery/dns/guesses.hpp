@@ -22,7 +22,8 @@
 namespace whitewater::discovery {
 
 inline constexpr std::size_t hosts_file_bytes_max = 64UL << 10;
-// Only the ordinals 0 to 63 are guessed, which covers the largest possible configuration.
+// Discovery guesses the DNS names of a StatefulSet's other pods only for the ordinals 0 to 63, which covers the largest
+// possible cluster.
 inline constexpr std::uint32_t guesses_max = 64;
 
 // A line of /etc/hosts, which the kubelet writes as "10.244.0.7 <full name> <pod name>". find_in_hosts() returns the
@@ -52,7 +53,7 @@ struct GuessOptions {
   base::Duration settle = base::seconds(2);
   base::Duration retry_min = base::seconds(1);
   base::Duration retry_max = base::seconds(300);
-  // The interval at which a guessed name that has an address is resolved again.
+  // The interval at which the DNS name of a sibling pod is resolved again once it has an address.
   base::Duration confirm_every = base::seconds(30);
 };
 
@@ -70,11 +71,12 @@ class GuessFsm {
   void on_denied(base::Instant now, std::uint32_t ordinal);
   // Records that no DNS server has answered the query for this ordinal. Any addresses that are already known are kept.
   void on_failed(base::Instant now, std::uint32_t ordinal);
-  // Call this when the discovery source's peers have changed. Guessed names that have no address are then resolved
-  // again at once.
+  // Call this when discovery has reported a different set of peers. The DNS names of sibling pods that have not
+  // resolved so far are then retried at once.
   void on_news(base::Instant now);
 
-  // Returns the guessed peers that have an address and are not in `known`. Each has `is_guess` set.
+  // Returns the sibling pods whose DNS names, derived from this pod's name, have resolved to an address. Pods in
+  // `known` are omitted. Each result has `is_guess` set.
   [[nodiscard]] std::vector<Candidate> candidates(const std::vector<Candidate>& known) const;
   [[nodiscard]] std::string host_of(std::uint32_t ordinal) const;
 
@@ -96,7 +98,7 @@ class GuessFsm {
   std::uint16_t port_;
   GuessOptions options_;
   std::optional<base::Instant> since_;
-  // The state of each guessed name, keyed by ordinal. There are at most guesses_max.
+  // The DNS lookup state of each possible sibling pod, keyed by the pod's ordinal. There are at most guesses_max.
   std::map<std::uint32_t, Guess> guesses_;
 };
 

@@ -39,8 +39,8 @@ base::Result<ResolvedServiceName> resolve_service_name(const ServiceName& name,
     auto found = cluster_search_of(entry);
     if (found.domain.empty()) continue;
     if (!name_space.empty() && found.name_space != name_space && domain.empty()) {
-      // The service may be in a different namespace than this pod. The cluster domain in the search entry still
-      // applies.
+      // This resolv.conf search domain is for a different namespace than the service's. Take only its cluster domain,
+      // such as "cluster.local", which is the same for all namespaces.
       domain = found.domain;
       continue;
     }

@@ -24,7 +24,8 @@ using ServerFailures = std::vector<ServerFailure>;
 
 struct DnsTrouble {
   std::string text;
-  // Advice for the operator. It is empty if the right advice depends on which record the caller was looking for.
+  // Advice for the operator on how to fix the failed DNS lookup. It is empty if the name simply does not exist, because
+  // only the caller knows what should have created that name.
   std::string next_step;
 };
 // Explains why a DNS lookup failed. `record` describes what was looked up, such as "SRV record for NAME". `error` is

@@ -12,8 +12,8 @@ bool OwnPods::include(std::string_view name) const {
   return name == own_name_ || (ordinal_of(own_name_) && ordinal_of(name) && stem_of(name) == stem_of(own_name_));
 }
 
-// Makes room in a full set by removing a pod that does not belong to this member's StatefulSet. Returns false if there
-// is no such pod.
+// Makes room when `pods_` has reached its size limit, by removing a pod that does not belong to this member's
+// StatefulSet. Returns false if there is no such pod.
 bool PodSet::make_room(std::vector<PodChange>& changes) {
   const auto other =
       std::find_if(pods_.rbegin(), pods_.rend(), [this](const auto& item) { return !own_.include(item.first); });
@@ -42,7 +42,8 @@ std::vector<PodChange> PodSet::replace(std::vector<Pod> pods) {
   std::vector<PodChange> changes;
   std::set<std::string> listed;
   for (const auto& pod : pods) listed.insert(pod.name);
-  // Remove the pods that are no longer listed first, so that a full set has room for the new ones.
+  // Remove the pods that are missing from the new list before adding any, so that the new pods fit within the size
+  // limit.
   for (auto it = pods_.begin(); it != pods_.end();) {
     if (listed.contains(it->first)) {
       ++it;

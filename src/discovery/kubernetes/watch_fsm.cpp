@@ -64,7 +64,8 @@ std::vector<PodChange> KubernetesWatchFsm::on_page(PodPage page) {
   WW_ASSERT(!page.resource_version.empty());
   for (auto& pod : page.pods) keep(std::move(pod));
   const bool is_full = pages_.size() + own_pages_.size() == kubernetes_pods_max && !pods_.own().are_known();
-  // At either limit, request no more pages and continue with the pods read so far.
+  // If the list has reached kubernetes_pods_max pods or exceeded pages_max pages, request no more pages and continue
+  // with the pods read so far.
   if (is_full || ++page_count_ > pages_max) page.continue_token.clear();
   continue_token_ = std::move(page.continue_token);
   if (!continue_token_.empty()) return {};
@@ -106,8 +107,8 @@ void KubernetesWatchFsm::on_failure(const PodFailure& failure) {
   const bool was_newest = std::exchange(wants_newest_, wants_newest_ || is_version_useless(failure));
   restart_list();
   state_ = State::listing;
-  // If the response was too large, retry without a backoff. The retry asks for the newest version, for which the server
-  // splits the list into pages.
+  // If the list of pods was too large, retry without a backoff. The API server ignores the page limit for resource
+  // version "0". The retry asks for the newest state instead, which the server returns in pages.
   if (failure.kind == PodFailure::Kind::too_large && !was_newest) return;
   const bool is_throttled = failure.kind == PodFailure::Kind::throttled;
   back_off(is_throttled ? std::min(failure.retry_after, options_.retry_after_max) : base::Duration(0));

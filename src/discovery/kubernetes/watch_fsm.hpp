@@ -108,13 +108,14 @@ class KubernetesWatchFsm {
   State state_ = State::listing;
   PodSet pods_;
   bool is_known_ = false;
-  bool wants_newest_ = false;     // True if the next LIST must ask for the newest state instead of a resource version.
-  bool has_new_version_ = false;  // True if the running watch has delivered a new resource version.
-  std::string version_;           // The newest resource version seen. It is empty before the first LIST has completed.
+  bool wants_newest_ = false;  // True if the next LIST must ask for the newest state instead of a resource version.
+  // True if the current Kubernetes WATCH has delivered a resource version other than the one from which it started.
+  bool has_new_version_ = false;
+  std::string version_;  // The newest resource version seen. It is empty before the first LIST has completed.
   std::string continue_token_;
   std::vector<Pod> pages_;  // The pods received so far in the current LIST, except those of this member's StatefulSet.
-  // The pods of this member's StatefulSet received so far in the current LIST. Together with `pages_`, there are at
-  // most kubernetes_pods_max.
+  // The pods of this member's StatefulSet received so far in the current LIST. This vector and `pages_` together hold
+  // at most kubernetes_pods_max pods.
   std::vector<Pod> own_pages_;
   std::uint32_t page_count_ = 0;
   base::Backoff backoff_;
