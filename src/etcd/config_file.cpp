@@ -20,7 +20,8 @@ constexpr std::size_t value_bytes_max = 64UL << 10;
 struct Section {
   std::string_view key;
   std::string_view flag_prefix;
-  // The flag prefix for the keys allowed-cn and allowed-hostname. It is empty if this is not a TLS section.
+  // The prefix that turns the YAML keys allowed-cn and allowed-hostname into flag names, such as "peer-cert-". It is
+  // empty for the sections of etcd's configuration file that are not about TLS.
   std::string_view allowed_prefix;
 };
 constexpr Section sections[] = {{"client-transport-security", "", "client-cert-"},

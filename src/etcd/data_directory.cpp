@@ -28,7 +28,8 @@ bool holds_wal(const fs::path& folder) {
 std::vector<std::string> founders_with_link(const std::string& data_dir, const fs::path& link,
                                             const fs::path& wal_dir) {
   std::error_code error;
-  // Remove what is in the link's place. That can be an empty folder, or a link that does not lead to a WAL.
+  // Clear the path member/wal, so that the symlink to --wal-dir can be created there. The path may hold an empty
+  // folder, or an old symlink that does not lead to a WAL.
   fs::remove(link, error);
   fs::create_directory_symlink(fs::absolute(wal_dir), link, error);
   if (error) refuse_directory("cannot link --wal-dir to " + link.string() + ": " + error.message());
@@ -46,8 +47,8 @@ std::vector<std::string> founders_to_import(const std::string& data_dir, const s
   const bool has_other_wal = holds_wal(wal_dir) && !fs::equivalent(wal_dir, own_wal, error);
   if (has_other_wal && !holds_wal(own_wal)) return founders_with_link(data_dir, own_wal, wal_dir);
   std::vector<std::string> founders = backup::EtcdDirectory(data_dir).founders();
-  // A restored directory that etcd has never run on is complete. The WAL in --wal-dir then belongs to the data that the
-  // restore replaced, and can be ignored.
+  // `founders` is non-empty only if the directory comes from a snapshot restore and etcd has not run on it since. Such
+  // a directory holds all its data. A WAL in --wal-dir is then left over from before the restore, and can be ignored.
   if (!has_other_wal || !founders.empty()) return founders;
   refuse_directory("both " + own_wal.string() + " and --wal-dir " + wal_dir +
                    " hold a WAL, and only the one that etcd has written last tells whether its database is complete. "
@@ -67,8 +68,8 @@ FoundData examine_data_directory(const std::string& data_dir, const std::string&
   found.is_restored = log::awaits_founding(data_dir);
   found.was_wiped_like_etcd = log::was_wiped_like_etcd(data_dir);
   if (!found.is_restored || !log::was_imported(data_dir)) return found;
-  // The member has restarted while its imported data waits for the other initial members. Read their list from etcd's
-  // WAL again.
+  // This member has imported a restored etcd directory, but restarted before the cluster was bootstrapped. Read the
+  // list of initial members from etcd's WAL again.
   for (const char* name : {log::etcd_folder_name, log::imported_folder_name}) {
     const std::string folder = data_dir + "/" + name;
     if (!found.founders && holds_wal(folder + "/wal")) found.founders = backup::founders_in(folder);

@@ -1,5 +1,6 @@
-// Inspects the data directory for the program `etcd` before that program starts a member. It blocks the calling thread.
-// The only change that it may make is a link from member/wal to the --wal-dir of an etcd that is about to be imported.
+// Whitewater's drop-in `etcd` binary uses this file to inspect the data directory before it starts a member. The
+// inspection blocks the calling thread, and changes nothing except in one case. If the directory holds data of the
+// original etcd with a separate --wal-dir, it links member/wal to that directory for the import.
 #pragma once
 
 #include <string>

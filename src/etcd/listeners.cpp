@@ -109,9 +109,9 @@ void add_client_listeners(const Settings& settings, Translation& out) {
   warn_of_plain_urls(settings, out, "client-cert-auth", urls);
 }
 
-// Emulates etcd's --peer-auto-tls, which encrypts the traffic but accepts any peer. The closest equivalent is a peer
-// secret that every member can compute. It is derived from etcd's default cluster token, so that a joining member
-// without a token has it too. If --initial-cluster-token is long enough to be a real secret, only that token is used.
+// Emulates etcd's --peer-auto-tls, which encrypts the traffic but accepts any peer. The closest equivalent is a shared
+// peer secret derived from --initial-cluster-token. A second secret, derived from etcd's default token, admits members
+// that join without a token. That second secret is omitted if the given token is long enough to be a real secret.
 void add_automatic_secret(const Settings& settings, Translation& out) {
   if (!settings.is_on("peer-auto-tls")) {
     return out.refuse("an https:// URL of a peer needs --peer-cert-file and --peer-key-file");
@@ -166,8 +166,8 @@ void drop_flags(Settings& settings, std::initializer_list<const char*> flags, co
 }  // namespace
 
 void drop_unused_tls(Settings& settings, const std::map<std::string, std::string>& environment, Translation& out) {
-  // Keep all TLS flags if a WHITEWATER_ variable may add a listener or a file, because the flags could then have an
-  // effect.
+  // Do not drop any TLS flag as unused if a WHITEWATER_ environment variable may configure another listener or a file
+  // such as a certificate. The flags could then have an effect.
   for (const auto& [name, value] : environment) {
     const bool may_add = name.starts_with("WHITEWATER_LISTEN_") || name.ends_with("_FILE") ||
                          name.ends_with("_CONFIG") || name.ends_with("_PLAIN_TEXT");

@@ -13,7 +13,8 @@ void add_rotation(const Settings& settings, Translation& out) {
   constexpr std::int64_t megabytes_max = 1L << 20;
   const auto [config, problem] = base::parse_json(settings.value_of("log-rotation-config-json", "{}"), 1);
   if (!config.is_object()) return out.refuse("--log-rotation-config-json: no JSON object. " + problem);
-  // These are the values if a key is missing or 0. In etcd, 0 means the default size and an unlimited number of files.
+  // The defaults for the JSON keys maxsize and maxbackups, used if a key is missing or 0. In etcd, 0 means the default
+  // file size and an unlimited number of files.
   std::int64_t megabytes = 100;
   std::int64_t files = files_max;
   for (const auto& entry : config.get_object()) {

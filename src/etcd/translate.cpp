@@ -53,8 +53,9 @@ void add_by_table(const Settings& settings, Translation& out) {
   }
 }
 
-// Drops the discovery flags where they are not needed, since etcd uses a discovery service only while it has no data. A
-// member that is left without a list of members is set to join only, because it must never bootstrap a cluster.
+// Drops etcd's discovery flags, which matter only to a member without data. --discovery-srv is kept if this member has
+// no data yet. Unless the member is importing etcd's data, it is then set to join only. Without the flags it does not
+// know its peers, and would otherwise bootstrap a separate cluster.
 void pass_over_discovery(const FoundData& data, Settings& settings, Translation& out) {
   const bool is_import = std::ranges::count(out.arguments, "--import-etcd=true") > 0;
   for (const std::string name : {"discovery", "discovery-endpoints", "discovery-srv", "discovery-token"}) {

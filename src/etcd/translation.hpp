@@ -16,7 +16,7 @@ struct Translation {
   std::vector<std::string> warnings;
   // The reason why the member must not start, or empty if it may start.
   std::string refusal;
-  // A reason to refuse the start that applies only if the data directory does not already belong to a member.
+  // The reason why the member must not start if its data directory holds no member's data yet. It is ignored otherwise.
   std::string refusal_without_data;
   // Whether the user only asked for the version.
   bool is_version = false;
@@ -27,7 +27,7 @@ struct Translation {
   std::string self_signed_file;  // The PEM file with the self-signed certificate and its key.
   int self_signed_years = 0;
   std::string secret_file;
-  // The strings that are hashed to produce the peer secrets in `secret_file`.
+  // `secret_file` gets one peer secret for each of these strings, namely the string's SHA-256.
   std::vector<std::string> secret_seeds;
   // Whether `secret_file` is rewritten even if it already exists.
   bool replaces_secret = false;

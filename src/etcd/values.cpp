@@ -117,7 +117,8 @@ void add_keepalive(const Settings& settings, Translation& out) {
   out.add("grpc-keepalive-timeout-ms", std::to_string(timeout.count()));
 }
 
-// Translates --auto-compaction-retention. An adjusted value never compacts history that etcd would have kept.
+// Translates --auto-compaction-retention. If Whitewater does not support the given value, it uses one that keeps at
+// least as much history as etcd would.
 void add_retention(const Settings& settings, Translation& out) {
   constexpr std::uint64_t hours_max = 100'000;
   const std::string flag = "auto-compaction-retention";
@@ -128,8 +129,8 @@ void add_retention(const Settings& settings, Translation& out) {
   const bool is_by_revision = options::folded(settings.value_of("auto-compaction-mode", "")) == "revision";
   if (time && *time == 0ns) return out.add(flag, "0");
   if (time && is_by_revision) {
-    // In revision mode, etcd treats the duration's nanoseconds as a number of revisions, so it practically never
-    // compacts.
+    // The retention is a duration, such as "1h", although the compaction mode is `revision`. etcd then takes its
+    // nanoseconds as the number of revisions to keep, so it practically never compacts.
     return warn_of_value(out, flag, text,
                          "is a time, and --auto-compaction-mode is revision, so nothing is compacted automatically. "
                          "Give a number of revisions, or the mode periodic");
