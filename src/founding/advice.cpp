@@ -22,9 +22,9 @@ std::string FoundingFsm::step_for_silent(const std::vector<std::string>& names) 
          "answer; a network policy must allow the port from pod to pod";
 }
 
-// Returns advice for the operator if the members' names do not begin at the expected first ordinal. Such members would
-// wait forever for a member named `first`. Advice on repairing discovery takes precedence. In all other cases the
-// result is empty.
+// Returns advice for the operator if the members are numbered from a different ordinal than the bootstrap expects. For
+// example, pods numbered from 1 would wait forever for `first`, the name of pod 0. If discovery itself is failing, the
+// advice for that is returned instead. In all other cases the result is empty.
 std::string FoundingFsm::step_for_first(const Round& round, const std::string& first) const {
   if (!book_.next_step.empty()) return book_.next_step;
   std::uint32_t lowest = *ordinal_;
@@ -67,8 +67,8 @@ std::optional<base::HostPort> FoundingFsm::other_address_of(const Founder& found
   return other;
 }
 
-// Updates the coordinator's status with the initial members that have not yet promised, and the reason why each PREPARE
-// failed.
+// Updates the bootstrap status on the member that coordinates the two-phase commit. The status lists the initial
+// members that have not yet accepted its PREPARE, and why each request failed.
 void FoundingFsm::report_drives() {
   std::string text;
   std::string step;
@@ -92,9 +92,9 @@ void FoundingFsm::report_drives() {
              "all founders agree; waiting for the promise of " + (text.empty() ? std::string("nobody") : text), step);
 }
 
-// Updates the status of an initial member that has seen a stable set of members and now waits for the coordinator. A
-// coordinator sends PREPARE as soon as it has prepared the set. If it is already in that state, it therefore cannot
-// reach this member at the advertised address.
+// Updates the status of an initial member that is waiting for the PREPARE of the bootstrap's coordinator. A coordinator
+// sends PREPARE as soon as it enters the state `prepared`. So if it reports that state and no PREPARE has arrived, it
+// cannot reach this member at the advertised address.
 void FoundingFsm::report_coordinator(const Round& round, const Founder& coordinator, const std::string& who,
                                      const std::string& remark) {
   const auto text = who + " answer and agree; waiting for " + coordinator.name;
@@ -108,8 +108,9 @@ void FoundingFsm::report_coordinator(const Round& round, const Founder& coordina
              step_for_address(options_.name, options_.advertise));
 }
 
-// Returns the advice to configure the number of initial members, because a bootstrap without that number requires a
-// member with ordinal 0. Returns an empty string if this member's name has an ordinal and member 0 is known.
+// Without a configured number of initial members, a bootstrap needs a member whose name ends in "-0". If no such member
+// is known, or this member's name has no ordinal, returns the advice to configure that number. Otherwise returns an
+// empty string.
 std::string FoundingFsm::step_for_count(const Round& round) const {
   const auto first = std::string(discovery::stem_of(options_.name)) + "-0";
   if (ordinal_ && (ordinal_ == 0U || round.ordinals.contains(0) || book_.is_discovered(first))) return {};

@@ -25,10 +25,12 @@ namespace whitewater::founding {
 struct BootstrapMeta {
   MemberState state = MemberState::fresh;
   base::ClusterId cluster_id;  // The id of the member's cluster. It is zero unless the state is `member` or `removed`.
-  // The hash of the set of initial members. It is zero unless this member has promised a set or bootstrapped with it.
+  // The hash of the cluster's initial members. It is set in the PREPARE phase of the bootstrap's two-phase commit, and
+  // is zero before that and on a member that joined later.
   std::uint64_t set_hash = 0;
-  // The set of initial members as encode(FounderSet), at most founder_set_bytes_max long. It is stored from PREPARE on,
-  // and is empty unless this member has promised a set or bootstrapped with it.
+  // The cluster's initial members as encode(FounderSet), at most founder_set_bytes_max long. They are stored in the
+  // PREPARE phase of the bootstrap's two-phase commit. The string is empty before that, and on a member that joined
+  // later.
   std::string founders;
   // The time at which the member's cluster was bootstrapped, in the format of ClusterFacts::founded_at.
   std::uint32_t founded_at = 0;
@@ -63,15 +65,16 @@ struct BootstrapOptions {
   bool awaits_restore = false;  // True if this member must not bootstrap a cluster unless it holds restored data.
   // Before the bootstrap, two rounds of HELLO requests at least this far apart must show the same set of members.
   base::Duration settle = base::seconds(1);
-  // The replacement for `settle` when the number of initial members is inferred. The set must then also stay the same
-  // for inferred_rounds_min rounds.
+  // If the number of initial members is not configured, the same peers must answer for this long before the bootstrap,
+  // instead of for `settle`. They must also be the same in inferred_rounds_min rounds of HELLO requests.
   base::Duration infer_settle = base::seconds(10);
   // The initial delay between rounds of HELLO requests. It doubles up to `poll_max` while nothing changes.
   base::Duration poll_min = base::milliseconds(250);
   base::Duration poll_max = base::seconds(2);
   // The time after which a request to a peer counts as failed if it has no reply.
   base::Duration exchange_timeout = base::seconds(2);
-  // How long a cluster that this member waits for must be silent before the member assumes that it no longer exists.
+  // How long an existing cluster must be silent before a member that is waiting to join it assumes that the cluster no
+  // longer exists.
   base::Duration orphan_after = base::seconds(30);
   // How long a member waits to learn its StatefulSet's replica count before it bootstraps a cluster of one. It is 0 if
   // the member has no way to learn the count.
@@ -162,7 +165,8 @@ enum class BootstrapPhase : std::uint8_t {
 struct BootstrapStatus {
   BootstrapPhase phase = BootstrapPhase::looking;
   std::string reason;  // A sentence that explains the phase. The readiness check, `doctor` and the log show it.
-  // Advice for the operator that is specific to `reason`. If it is empty, `doctor` gives its general advice.
+  // Advice for the operator on how to resolve the situation that `reason` describes. If `next_step` is empty,
+  // `whitewater doctor` prints general advice instead.
   std::string next_step;
   base::ClusterId cluster_id;  // The id of this member's cluster, in the phases `founded` and `joined`.
   // True if this process is bootstrapping, or has bootstrapped, without a configured number of initial members.
@@ -173,8 +177,9 @@ struct BootstrapStatus {
   // True if `other_cluster` takes precedence over this member's cluster, which therefore refuses clients (bootstrap
   // rule 8).
   bool is_outranked = false;
-  // True if another cluster takes precedence over this member's cluster, and no majority of other members depends on
-  // this member. If this member has never stored anything, it should start over and join the other cluster.
+  // True if a second cluster exists under the same service and is the one to keep, and this member can leave without
+  // breaking a quorum. That holds if this member is alone in its cluster, or if only the other cluster has a leader. If
+  // this member has never stored anything, it should then start over and join the other cluster.
   bool is_stray = false;
 };
 

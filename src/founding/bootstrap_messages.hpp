@@ -23,7 +23,7 @@ inline constexpr std::size_t bootstrap_message_bytes_max = 64UL << 10;
 inline constexpr std::size_t reason_bytes_max = 512;
 
 enum class MemberState : std::uint8_t {
-  fresh = 0,     // The member has an empty disk and has made no promise.
+  fresh = 0,     // The member has an empty disk and has not agreed to bootstrap any cluster.
   prepared = 1,  // The member has promised to bootstrap with one set of initial members, and may commit only that set.
   member = 2,    // The member belongs to a cluster and never bootstraps again.
   removed = 3,   // The member was removed from its cluster.
@@ -32,8 +32,9 @@ enum class MemberState : std::uint8_t {
 // The facts that a member reports about its cluster in HELLO. If two clusters answer under one service, these facts
 // decide which of them keeps serving clients.
 struct ClusterFacts {
-  bool is_stated = false;  // False if the sender runs an earlier version that does not send these facts.
-  bool has_data = false;   // True if a key has ever been written to the cluster.
+  // False if the sender runs an earlier version that does not send ClusterFacts. The other fields are then meaningless.
+  bool is_stated = false;
+  bool has_data = false;  // True if a key has ever been written to the cluster.
   // The Unix time in seconds at which the cluster was bootstrapped. It is 0 if an earlier version bootstrapped the
   // cluster, which then counts as older than any cluster with a time.
   std::uint32_t founded_at = 0;
@@ -62,8 +63,9 @@ struct PeerInfo {
   // The hash of the set of initial members that the sender has promised or bootstrapped with, or 0 if there is no such
   // set.
   std::uint64_t set_hash = 0;
-  // The member_hash() of the initial members that the sender would bootstrap with (bootstrap rules 7 and 9). It is 0 if
-  // the sender has no set yet, or if names that count from 0 already determine the set.
+  // The member_hash() of the initial members that the sender would bootstrap with, so that peers can check that they
+  // agree (bootstrap rules 7 and 9). It is 0 if the sender has not chosen them yet. It is also 0 if they are simply
+  // NAME-0 to NAME-(expect-1), which needs no check.
   std::uint64_t observed_hash = 0;
   base::Term term;  // The sender's Raft term, if it belongs to a cluster. It is only shown to operators.
   base::Index commit;

@@ -31,8 +31,8 @@ FoundingFsm::Round FoundingFsm::gather_round() const {
       round.waiting = info.name + " waits to be added to cluster " + base::to_hex(info.cluster_id) +
                       ", no member of which answers here; nothing is founded while that is so";
     } else if (!info.cluster_id.is_zero()) {
-      // One answer represents each cluster. Prefer an answer which says that another cluster takes precedence
-      // (`is_outranked`), because not every member may know that yet.
+      // Keep one member's HELLO response for each existing cluster. Prefer a response which says that the cluster must
+      // give way to another one (`is_outranked`), because not all of its members may know that yet.
       const PeerInfo*& witness = round.clusters[info.cluster_id];
       if (witness == nullptr || info.cluster.is_outranked) witness = &info;
     } else if (!origin_in(info.token, options_.token)) {
@@ -65,9 +65,11 @@ void FoundingFsm::compare_origins(Round& round, const FounderSet& founders) cons
   }
 }
 
-// Removes from `round.clusters` every cluster that another one supersedes, so that it cannot keep this member from
-// joining the right one. That applies to a stray single member (see is_stray), to a cluster that reports
-// `is_outranked`, and to every cluster but the one that an operator has rebuilt last.
+// Removes superseded clusters from `round.clusters`, because a new member that sees two clusters joins neither. A
+// cluster is superseded if:
+// - it is a single member beside a working cluster (see is_stray()),
+// - it reports that it must give way to another cluster (`is_outranked`), or
+// - another cluster was created more recently by a restore or by force-new-cluster.
 void FoundingFsm::leave_out_replaced(Round& round) const {
   for (const auto& [id, witness] : round.clusters) {
     const auto replaces_it = [&](const auto& item) {
@@ -89,14 +91,15 @@ void FoundingFsm::leave_out_replaced(Round& round) const {
 }
 
 void FoundingFsm::remember_clusters(const Round& round) {
-  // Forget the clusters seen so far if this member holds restored data or sees a rebuilt cluster. Both are meant to
-  // replace an earlier cluster.
+  // A cluster that was created by a restore or by force-new-cluster is meant to replace an earlier one. So if this
+  // member sees such a cluster, or holds restored data itself, it forgets the clusters that answered its earlier HELLO
+  // requests.
   const bool sees_rebuilt = round.clusters.size() == 1 && round.clusters.begin()->second->cluster.is_rebuilt;
   if (!options_.origin.empty() || sees_rebuilt) clusters_seen_.clear();
   for (const base::ClusterId id : round.given_up) clusters_seen_.erase(id);
-  // A cluster without data yields to another cluster by itself, and may disappear before this member learns of that.
-  // Forget such a cluster once it is silent while another cluster answers. The answering cluster still keeps this
-  // member from bootstrapping.
+  // When two clusters meet, one without data dissolves automatically, and may vanish before this member learns of that.
+  // So while any cluster answers, forget the silent clusters that have no data. This cannot cause a second bootstrap,
+  // because this member never bootstraps while it knows of a cluster.
   if (!round.clusters.empty()) {
     std::erase_if(clusters_seen_, [this](base::ClusterId id) { return !clusters_with_data_.contains(id); });
   }
@@ -130,7 +133,8 @@ void FoundingFsm::gather_ordinals(Round& round) const {
   }
 }
 
-// Returns a text that explains why no member answered under `name` in this round.
+// Returns a text that explains to the operator why the member called `name` did not respond to the latest HELLO
+// requests.
 std::string FoundingFsm::describe_silence(const std::string& name) const {
   std::string why = book_.absence;
   for (const auto& [address, target] : book_.targets()) {
@@ -320,26 +324,27 @@ void FoundingFsm::evaluate_single(base::Instant now) {
 // Evaluates a round of HELLO answers on a coordinator that has prepared a set of initial members but has not committed
 // it. No other member can have committed the set, because the coordinator always commits first.
 void FoundingFsm::evaluate_coordinator(base::Instant now, const Round& round, Proposal proposal) {
-  // If the prepared set's cluster already answers, this coordinator runs on an older copy of its disk. It had committed
-  // the set on the newer copy, so it commits again.
+  // If the cluster that this member is about to bootstrap already exists, this member committed the bootstrap earlier
+  // and was then restored from an older copy of its disk. Commit it again.
   if (round.clusters.contains(cluster_id_of(prepared_))) return commit_own();
   if (maybe_join(round)) return;
   if (options_.join_only) return drop_preparation("this member only joins a cluster that exists");
   if (prepared_.token != own_token() || !has_right_size(prepared_)) {
     return drop_preparation("the expected number of founders or the token was changed since the set was prepared");
   }
-  // Check whether the prepared set is still right, because members may have appeared or permanently left since it was
-  // prepared.
+  // Check whether the initial members that this member proposed in PREPARE are still right, because members may have
+  // appeared or permanently left since then.
   if (proposal.obstacle.empty() && round.conflict.empty()) {
-    // set_hash() covers the addresses too. That matters because a restart of all initial members may have changed every
-    // address.
+    // Compare the initial members' addresses too, which set_hash() covers. If they have all restarted with new
+    // addresses, a PREPARE sent to the old addresses can never succeed.
     const bool is_changed = set_hash(proposal.set) != meta_.set_hash;
     if (has_settled(now, std::move(proposal.set), proposal.basis) && is_changed) {
       return drop_preparation("the founders are not those of the prepared set any more, or not at its addresses");
     }
   }
-  // If the names have no ordinals, a silent peer keeps this coordinator from aborting a set that can never be
-  // completed. Report that peer, with advice for the operator.
+  // If member names have no ordinals, the initial members are all known peers, so they cannot be determined while a
+  // peer is silent. The check above then cannot abort an outdated bootstrap attempt. Report the silent peer, with
+  // advice for the operator.
   if (!ordinal_ && proposal.basis == Basis::seen && !proposal.next_step.empty()) {
     return set_status(BootstrapPhase::preparing, "waiting for the founders' promises; " + proposal.obstacle,
                       proposal.next_step);
@@ -353,8 +358,9 @@ void FoundingFsm::evaluate_follower(base::Instant now, const Round& round, Propo
   if (round.clusters.contains(cluster)) return commit_own();
   const auto& coordinator = prepared_.founders.front();
   if (const auto it = round.infos.find(coordinator.node_id); it != round.infos.end()) {
-    // The coordinator always commits first, and here it is not a member of the set's cluster. If it no longer holds the
-    // prepared set either, it has not committed the set and never will.
+    // The coordinator of the bootstrap commits before any other member, and its HELLO response shows that it has not
+    // committed. If it is no longer prepared for the same initial members either, it has aborted this bootstrap
+    // attempt.
     const bool is_bound = it->second.state == MemberState::prepared && it->second.set_hash == meta_.set_hash;
     if (!is_bound) return drop_preparation("the coordinator took its set of founders back");
     return set_status(BootstrapPhase::preparing,
@@ -362,8 +368,9 @@ void FoundingFsm::evaluate_follower(base::Instant now, const Round& round, Propo
   }
   const bool is_complete = proposal.obstacle.empty() && round.conflict.empty() && has_right_size(prepared_);
   if (is_complete) {
-    // All initial members answer and none belongs to the promised set's cluster, but the coordinator's name answers
-    // with a new node id. The coordinator has lost its disk, so drop the promise once a later round confirms this.
+    // All initial members respond and none has committed the bootstrap, but the coordinator now has a new node id. It
+    // has therefore lost its disk and will never commit. Abandon this bootstrap attempt once a later round of HELLO
+    // requests confirms that.
     if (has_settled(now, std::move(proposal.set), proposal.basis))
       return drop_preparation("the coordinator's disk is gone and nobody is a member");
     return set_status(BootstrapPhase::preparing, "the coordinator answers with another disk; asking once more");

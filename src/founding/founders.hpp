@@ -33,9 +33,9 @@ struct Founder {
 // The initial members of a cluster, sorted by name (see is_name_before). The first member coordinates the bootstrap.
 struct FounderSet {
   std::string token;
-  // A number that orders the coordinator's bootstrap attempts. No hash of the set includes it. The upper 32 bits hold
-  // the coordinator's incarnation. The lower 32 bits hold the Unix time in seconds at which it prepared the set, and
-  // are at least one more than in its previous attempt. Earlier versions count from 1 there instead.
+  // A number that orders the coordinator's bootstrap attempts. The upper 32 bits count the coordinator's starts. The
+  // lower 32 bits hold the Unix time of the attempt in seconds, raised if necessary to exceed the previous attempt's.
+  // Earlier versions store a plain counter in the lower bits. set_hash() and member_hash() ignore this field.
   std::uint64_t attempt = 0;
   std::vector<Founder> founders;
   bool operator==(const FounderSet&) const = default;
@@ -46,13 +46,12 @@ struct FounderSet {
   [[nodiscard]] base::NodeId coordinator() const;
 };
 
-// Returns the token that a member uses during the bootstrap. If the member holds restored data, the result includes
-// `origin`, the hash of that data. Members with different data therefore never agree, whatever their versions. If
-// `origin` is empty, the result is `token` itself.
+// Returns the token that a member uses during the bootstrap. It is `token` combined with `origin`, the hash of the
+// member's restored data, or just `token` if `origin` is empty. Every version requires equal tokens, so members with
+// different restored data never bootstrap together, even if one of them predates restores.
 [[nodiscard]] std::string founding_token(const std::string& token, const std::string& origin);
-// Reverses founding_token(): returns the origin (the hash of restored data) that was combined with `token` to give
-// `founding`. The origin is empty if there is no restored data. Returns nullopt if `founding` was not derived from
-// `token`.
+// The inverse of founding_token(). Given its result `founding` and the plain `token`, returns the hash of the restored
+// data, or an empty string if there is no restored data. Returns nullopt if `founding` was made from a different token.
 [[nodiscard]] std::optional<std::string> origin_in(std::string_view founding, const std::string& token);
 
 // Returns the Unix time in seconds at which the set was prepared, which is the same on all initial members. Returns 0

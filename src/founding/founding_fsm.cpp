@@ -28,7 +28,8 @@ FoundingFsm::FoundingFsm(BootstrapOptions options, BootstrapMeta meta, base::Ins
       break;
     case MemberState::prepared:
       set_status(BootstrapPhase::preparing, "found its own promise to a set of founders; looking for them");
-      // A restarted coordinator sends every PREPARE again, because it does not store the promises that it has received.
+      // If this member coordinates the bootstrap's two-phase commit, it sends PREPARE to all initial members again. It
+      // does not store which of them had accepted before the restart.
       start_drives(now);
       break;
     case MemberState::member:
@@ -121,7 +122,8 @@ bool FoundingFsm::on_replicas(base::Instant now, discovery::Replicas replicas) {
   }
   if (given_expect_ == 0) return on_expect_stated(now, replicas.count);
   if (!follow_given_expect()) {
-    // A member that is to bootstrap alone may have been waiting for the replica count, so start the next round now.
+    // A single member bootstraps a cluster of one only after it has learned its StatefulSet's replica count. It may
+    // have been waiting for that count, so poll the peers and decide again now.
     if (is_first) next_round_ = std::min(next_round_, now);
     on_tick(now);
     return false;
@@ -159,8 +161,9 @@ void FoundingFsm::on_restore_waived(base::Instant now) {
   if (may_change_terms()) search_anew(now, "this member waits for no restore any more; asking all again");
 }
 
-// Discards all HELLO answers and starts a new round, because answers given under a different member count or token
-// prove nothing. A coordinator keeps the promises that it has collected until its next round aborts the set.
+// Discards all HELLO responses and polls the peers again, because responses given under a different member count or
+// token prove nothing. A two-phase commit that this member coordinates is not aborted here, but only when the new
+// responses are evaluated.
 void FoundingFsm::search_anew(base::Instant now, std::string reason) {
   pending_.clear();
   answers_.clear();

@@ -87,14 +87,18 @@ class FoundingFsm {
   // A summary of the answers from one complete round of HELLO requests.
   struct Round {
     std::map<base::NodeId, PeerInfo> infos;  // The answer of each peer, excluding this member.
-    // One representative answer for each existing cluster that has answered.
+    // For each existing cluster, the HELLO response of one of its members.
     std::map<base::ClusterId, const PeerInfo*> clusters;
-    std::set<base::ClusterId> given_up;  // The clusters that have answered but are superseded by another cluster.
+    // The clusters whose members responded to HELLO, but which this member must not join because another cluster
+    // replaces them.
+    std::set<base::ClusterId> given_up;
     // The answers of the peers whose names differ from this member's name only in the ordinal, keyed by that ordinal.
     std::map<std::uint32_t, std::vector<const PeerInfo*>> ordinals;
-    // A status message, set if a peer is waiting to be added to a cluster that may or may not still exist.
+    // A message for the operator. It is set if a peer has joined a cluster but has not been added to it yet. That
+    // cluster may still exist, so this member must not bootstrap a new one.
     std::string waiting;
-    // A status message, set if two nodes have the same name, or if names have different prefixes before their ordinals.
+    // A message for the operator about conflicting member names, or empty if there are none. Names conflict if they are
+    // equal, or if they come from different StatefulSets, such as "a-0" and "b-1".
     std::string conflict;
     std::string conflict_step;  // Advice on how to resolve `conflict`. It is empty if the general advice applies.
     std::string mismatch;       // A status message, set if a peer has a different member count, token or restored data.
@@ -104,9 +108,11 @@ class FoundingFsm {
   };
   // The evidence from which a member concludes that a set contains all initial members.
   enum class Basis : std::uint8_t {
-    count,   // The number of members is known, and their names count from 0.
-    stated,  // A list of peers or the StatefulSet's first ordinal determines the members.
-    // The set holds all members that were seen. It must therefore stay unchanged for longer before the bootstrap.
+    count,  // The number N of initial members is configured, and they are named NAME-0 to NAME-(N-1).
+    // The initial members are given by a list of peers, or by their number and the StatefulSet's first ordinal.
+    stated,
+    // The initial members are simply all peers that have responded. A slow peer could still be missing, so they must
+    // stay the same for BootstrapOptions::infer_settle before the bootstrap.
     seen,
   };
   // The initial members that this member would bootstrap with, based on one round of HELLO answers.
@@ -123,7 +129,8 @@ class FoundingFsm {
     std::string who;
     base::Instant at;  // The time of the most recent contact.
   };
-  // The coordinator's retry state for sending PREPARE, or later COMMIT, to one other initial member.
+  // The retry state of one request that the bootstrap's coordinator sends to another initial member in the two-phase
+  // commit. The request is PREPARE at first, and later COMMIT.
   struct Drive {
     base::Backoff backoff;
     base::Instant retry_at;
@@ -136,14 +143,18 @@ class FoundingFsm {
   struct PendingPersist {
     std::uint64_t id = 0;
     BootstrapMeta meta;
-    std::optional<std::uint64_t> request_id;  // The incoming request to answer with `accepted` after the write.
-    std::optional<FounderSet> aborts;         // The set whose members are sent ABORT after the write.
-    // The cluster's members, which are passed on in the Join action after the write.
+    // The id of the PREPARE, COMMIT or ABORT request to acknowledge once `meta` is durable, if any.
+    std::optional<std::uint64_t> request_id;
+    std::optional<FounderSet> aborts;  // If set, the initial members to which ABORT is sent once `meta` is durable.
+    // The members of the cluster that this member is joining. They are reported in the Join action once `meta` is
+    // durable.
     std::vector<core::Member> members;
-    std::string reason;  // The reason why the promised set is dropped, if this write drops one.
+    // The reason why this member abandons its bootstrap attempt, if the new `meta` records that it does.
+    std::string reason;
   };
 
-  // These functions handle the inputs and run the rounds of HELLO requests (founding_fsm.cpp).
+  // The functions from here to maybe_end_round() query this member's role and settings, handle changed settings and
+  // timeouts, and schedule the rounds of HELLO requests. Most are defined in founding_fsm.cpp.
   [[nodiscard]] bool is_coordinator() const;
   [[nodiscard]] bool is_inferring() const { return options_.expect == 0; }
   [[nodiscard]] std::string own_token() const { return founding_token(options_.token, options_.origin); }
@@ -158,7 +169,8 @@ class FoundingFsm {
   void maybe_start_round(base::Instant now);
   void maybe_end_round(base::Instant now);
 
-  // These functions decide what to do with the answers from a round of HELLO requests (evaluate.cpp).
+  // The functions from here to describe_settle_time() decide whether to bootstrap, join or wait, based on the peers'
+  // responses to a round of HELLO requests. They are defined in evaluate.cpp.
   [[nodiscard]] Round gather_round() const;
   void compare_origins(Round& round, const FounderSet& founders) const;
   void leave_out_replaced(Round& round) const;
@@ -244,8 +256,8 @@ class FoundingFsm {
   base::Instant started_;
   std::optional<std::uint32_t> ordinal_;
   BootstrapMeta meta_;
-  // The initial members, decoded from `meta_`. The set is empty unless this member has promised it or bootstrapped with
-  // it.
+  // The cluster's initial members, decoded from `meta_`. The set is empty before the PREPARE phase of the bootstrap's
+  // two-phase commit, and on a member that joined later.
   FounderSet prepared_;
   BootstrapStatus status_;
   PeerBook& book_;
@@ -259,8 +271,11 @@ class FoundingFsm {
   base::Instant next_round_;
   // The backoff between rounds of HELLO requests. It has no jitter, because this state machine uses no randomness.
   base::Backoff poll_;
-  base::Instant hastened_at_;  // The last time that a contact from a peer brought the next round forward.
-  // A text summary of the previous round. If the next summary differs, the polling backoff is reset.
+  // The last time that an incoming connection from a peer made this member send its HELLO requests earlier than
+  // planned.
+  base::Instant hastened_at_;
+  // A text summary of the peers' responses to the previous round of HELLO requests. If the next round's summary
+  // differs, the polling backoff is reset.
   std::string last_picture_;
 
   // The initial members seen in the last round, which must stay the same until the bootstrap. The set is empty if that
@@ -269,13 +284,17 @@ class FoundingFsm {
   base::Instant settling_since_;
   std::uint32_t settling_rounds_ = 0;
   Basis settling_basis_ = Basis::count;
-  // The member_hash() of the set proposed in the last round, which is sent in HELLO. It is 0 if this member has
-  // promised a set, or if the names alone determine the set.
+  // The member_hash() of the initial members that this member would bootstrap with, which it sends in HELLO so that
+  // peers can compare. It is 0 once this member is in the state `prepared`. It is also 0 if they are simply NAME-0 to
+  // NAME-(expect-1), which needs no comparison.
   std::uint64_t observed_hash_ = 0;
   std::set<base::ClusterId> clusters_seen_;
-  // The clusters in which some member has reported data, or runs a version that is too old to report it.
+  // The clusters that may hold keys. A cluster is included if one of its members has said so in HELLO, or runs a
+  // version whose HELLO lacks that information.
   std::set<base::ClusterId> clusters_with_data_;
-  std::string waiting_;  // The value of Round::waiting from the last complete round.
+  // A message for the operator. It is set if the last round of HELLO requests found a peer that is waiting to be added
+  // to a cluster. This member does not bootstrap while it is set.
+  std::string waiting_;
   std::uint32_t attempts_ = 0;
   std::map<base::NodeId, Drive> drives_;
   std::optional<PendingPersist> persisting_;

@@ -10,7 +10,8 @@ namespace whitewater::founding {
 namespace {
 
 constexpr base::Duration hasten_pause = base::seconds(1);
-constexpr std::size_t clusters_max = 8;  // The maximum number of clusters whose contacts this member remembers.
+// The maximum number of existing clusters that this member remembers having been contacted by.
+constexpr std::size_t clusters_max = 8;
 
 }  // namespace
 
@@ -41,13 +42,15 @@ void FoundingFsm::hasten(base::Instant now, const base::HostPort& address) {
 
 void FoundingFsm::hear_member(base::Instant now, base::ClusterId cluster_id, const std::string& name,
                               const std::string& advertise) {
-  // The cluster of the set that this member has promised can only exist if the coordinator has committed the set, so
-  // commit it here too.
+  // If the sender belongs to the very cluster that this member is prepared to bootstrap, the coordinator must have
+  // committed the bootstrap. Commit it here too, without waiting for COMMIT.
   if (meta_.state == MemberState::prepared && cluster_id == cluster_id_of(prepared_)) commit_own();
-  // A member with restored data ignores the contact, because its data is meant to replace a cluster. Only a cluster
-  // that answers HELLO blocks its bootstrap (bootstrap rule 10).
+  // A connection from an existing cluster normally blocks the bootstrap. A member with restored data ignores it,
+  // because that data is meant to replace a cluster. Only a cluster that responds to this member's own HELLO blocks it
+  // (bootstrap rule 10).
   if (!options_.origin.empty()) return;
-  // If `heard_` is full, overwrite an entry. Any single entry is enough to prevent the bootstrap.
+  // Remember that the sender's cluster exists. If `heard_` is full, overwrite another cluster's entry. That is safe,
+  // because this member does not bootstrap as long as `heard_` has any entry.
   const auto id = heard_.size() < clusters_max ? cluster_id : heard_.begin()->first;
   heard_.insert_or_assign(id, Heard{(name.empty() ? "a member" : name) + " of cluster " + base::to_hex(cluster_id) +
                                         (advertise.empty() ? "" : " at " + advertise),

@@ -83,8 +83,9 @@ std::string FoundingFsm::describe_disagreement(const Round& round, const Founder
   return {};
 }
 
-// Returns an empty string if `set` has the members that this member sees itself, or that it has already promised.
-// Otherwise it returns the reason for refusing the PREPARE.
+// Checks the initial members `set` of an incoming PREPARE. They must match those of the PREPARE that this member has
+// already accepted, or else the peers that it currently sees. Returns the reason for refusing, or an empty string if
+// they match.
 std::string FoundingFsm::refusal_of_unseen(const FounderSet& set) const {
   const auto& own = meta_.state == MemberState::prepared ? prepared_ : settling_;
   if (has_same_members(own, set)) return {};

@@ -62,8 +62,8 @@ FoundingFsm::Proposal FoundingFsm::propose(const Round& round) const {
   return counted;
 }
 
-// Proposes the members that answer under `names` as the initial members. The proposal has an obstacle if any of them is
-// silent.
+// Proposes the members called `names` as the initial members. If any of them has not responded to HELLO, the result's
+// `obstacle` says so, and the bootstrap must wait.
 FoundingFsm::Proposal FoundingFsm::propose_names(const Round& round, const std::vector<std::string>& names) const {
   Proposal proposal;
   proposal.set.token = own_token();
@@ -90,8 +90,8 @@ FoundingFsm::Proposal FoundingFsm::propose_names(const Round& round, const std::
   return proposal;
 }
 
-// Proposes the entries of the configured list of peers as the initial members, whatever their names are. This is safe
-// because all members have the same list.
+// Proposes the entries of the configured list of peers as the initial members. Their names need not be numbered from 0,
+// because all members have the same list and so choose the same initial members.
 FoundingFsm::Proposal FoundingFsm::propose_listed() const {
   Proposal proposal;
   proposal.basis = Basis::stated;
@@ -191,8 +191,10 @@ FoundingFsm::Proposal FoundingFsm::propose_everybody(const Round& round) const {
 }
 
 // Proposes the members with ordinals 1 to `expect`, if exactly those exist and no member 0 is known. Machines are often
-// numbered from 1, and pods can be too (spec.ordinals.start). This is safe because two sets that begin at 0 or 1 differ
-// in at most one member. If a set could begin at a higher ordinal, new pods could bootstrap a cluster of their own
+// numbered from 1, and pods can be too (spec.ordinals.start).
+//
+// This cannot create two clusters. A group that begins at 1 overlaps a group that begins at 0, and a member takes part
+// in only one bootstrap at a time. A higher start would be unsafe: new pods could bootstrap a cluster of their own
 // while the first pods are slow to start.
 std::optional<FoundingFsm::Proposal> FoundingFsm::propose_from_one(const Round& round) const {
   if (stated_first_) return std::nullopt;

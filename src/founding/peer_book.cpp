@@ -31,7 +31,8 @@ bool PeerBook::take(const discovery::PeerSet& peers) {
 }
 
 void PeerBook::add_contact(base::Instant now, const base::HostPort& address, const std::string& peer_name) {
-  own_addresses.erase(address);  // If this address used to lead to this member, it now belongs to another peer.
+  // A peer now advertises this address, so it no longer leads to this member, even if it once did.
+  own_addresses.erase(address);
   if (discovered.contains(address)) return;
   if (!contacts.contains(address) && contacts.size() == contacts_max) {
     contacts.erase(std::min_element(contacts.begin(), contacts.end(), [](const auto& a, const auto& b) {

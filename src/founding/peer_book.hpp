@@ -22,10 +22,11 @@ struct PeerBook {
   // The information that discovery has reported about one address.
   struct Known {
     std::string name;
-    // True if this is another pod of this member's StatefulSet that currently exists. While such a pod is silent, no
-    // bootstrap without a member count happens.
+    // True if this is another pod of this member's StatefulSet that currently exists. If the number of initial members
+    // is not configured, the bootstrap waits until every such pod responds.
     bool may_be_member = false;
-    // True if the peer's name was not merely guessed, and the peer is not known to be terminating.
+    // True if discovery really listed this peer, and the peer is not known to be terminating. It is false for a name
+    // that was only derived from this member's name by changing the ordinal.
     bool may_exist = false;
     bool is_current = false;  // True if the latest successful discovery result contains this address.
   };

@@ -53,8 +53,9 @@ void FoundingFsm::persist(PendingPersist pending) {
   persisting_ = std::move(pending);
 }
 
-// Discards all HELLO answers from before a change of the durable state. Otherwise an answer that the coordinator gave
-// before its PREPARE would make this member believe that the coordinator had aborted the set.
+// Discards all HELLO responses after this member's bootstrap state has changed on disk. Otherwise a member that has
+// just accepted a PREPARE could see an older response in which the coordinator was not prepared yet. It would wrongly
+// conclude that the coordinator had aborted the bootstrap.
 void FoundingFsm::reset_round(base::Instant now) {
   pending_.clear();
   answers_.clear();
@@ -81,8 +82,8 @@ void FoundingFsm::on_persisted(base::Instant now, std::uint64_t persist_id) {
   reset_round(now);
   switch (meta_.state) {
     case MemberState::fresh:
-      // Apply any change to the configured number of initial members that was deferred while this member held a
-      // promise.
+      // The configured number of initial members cannot change while this member is prepared for a bootstrap. It no
+      // longer is, so apply any deferred change now.
       (void)follow_given_expect();
       set_status(BootstrapPhase::looking, done.reason);
       if (done.aborts) send_aborts(now, *done.aborts);
@@ -214,9 +215,9 @@ void FoundingFsm::start_drives(base::Instant now) {
   }
 }
 
-// Sends PREPARE to an initial member, or COMMIT once the set is committed. The request goes to the advertised address,
-// which the Raft configuration will hold. A cluster is therefore never bootstrapped with a member that is unreachable
-// at that address.
+// Sends PREPARE to an initial member, or COMMIT if this member has already committed the bootstrap. The request goes to
+// the advertised address, which Raft will use later. The bootstrap needs every member to accept PREPARE, so it cannot
+// complete with a member that is unreachable at that address.
 void FoundingFsm::send_drive(base::Instant now, const Founder& founder, Drive& drive) {
   const auto address = base::parse_host_port(founder.advertise);
   WW_ASSERT(address.has_value());
@@ -246,8 +247,8 @@ void FoundingFsm::send_aborts(base::Instant now, const FounderSet& set) {
   for (const auto& founder : set.founders) {
     const auto address = base::parse_host_port(founder.advertise);
     if (founder.node_id == options_.node_id || !address) continue;
-    // ABORT is not retried. A member that misses it learns from its next HELLO request that the coordinator has dropped
-    // the set.
+    // ABORT is not retried. A member that misses it sees in this member's next HELLO response that the bootstrap
+    // attempt was aborted.
     send(now, {.kind = Pending::Kind::abort, .address = *address, .node = founder.node_id, .deadline = {}},
          Abort{options_.node_id, founder.node_id, hash, set.attempt});
   }
@@ -316,8 +317,9 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
   if (!clusters_seen_.empty()) return options_.name + " has seen cluster " + base::to_hex(*clusters_seen_.begin());
   if (!heard_.empty()) return options_.name + " was contacted by " + heard_.begin()->second.who;
   if (!waiting_.empty()) return waiting_;
-  // Skip the option checks for a set that this member has already promised. After a restart, the member may not know
-  // its count and token yet, because the file that specifies them can appear late.
+  // Skip the checks against this member's options if it has already accepted a PREPARE for the same initial members.
+  // After a restart it may not know the expected member count and the bootstrap token yet, because the file that
+  // specifies them can appear late.
   const bool is_promised = set_hash(set) == meta_.set_hash;
   if (!is_promised && options_.join_only) return options_.name + " only joins a cluster that exists";
   if (!is_promised && lacks_restore()) return options_.name + " waits for restored data";
@@ -335,8 +337,8 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
     if (auto reason = refusal_of_unseen(set); !reason.empty()) return reason;
   }
   if (meta_.state == MemberState::fresh) return {};
-  // A coordinator may replace this member's promise with a newer attempt of its own. A different coordinator has to
-  // wait until the promise is dropped.
+  // This member has already accepted a PREPARE. Only a newer PREPARE from the same sender may replace it. Any other
+  // sender has to wait until the earlier bootstrap attempt is aborted.
   if (prepared_.coordinator() != prepare.sender) return options_.name + " promised another set of founders";
   if (set.attempt < prepared_.attempt) return "this is an older attempt than the one promised";
   if (set.attempt == prepared_.attempt && set_hash(set) != meta_.set_hash) return "two sets under one attempt";
@@ -346,7 +348,7 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
 void FoundingFsm::on_prepare(std::uint64_t request_id, const Prepare& prepare) {
   if (auto reason = refusal_of_prepare(prepare); !reason.empty()) return answer(request_id, false, std::move(reason));
   if (meta_.state == MemberState::prepared && prepared_.attempt == prepare.set.attempt) {
-    return answer(request_id, true, {});  // The promise for this attempt is already durable.
+    return answer(request_id, true, {});  // This PREPARE is a retry, and this member has already stored it durably.
   }
   PendingPersist pending;
   pending.meta = {MemberState::prepared, {}, set_hash(prepare.set), encode(prepare.set)};

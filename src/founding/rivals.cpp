@@ -4,7 +4,8 @@ namespace whitewater::founding {
 
 ClusterFacts facts_of(const PeerInfo& member) {
   ClusterFacts facts = member.cluster;
-  // Before version 1.13, only a restored member set `is_lone`. For other members, derive the flag from the member list.
+  // `is_lone` marks a single-member cluster, but versions before 1.13 report it only for clusters restored from a
+  // backup. For a normally bootstrapped cluster, derive it from the member list.
   if (facts.is_stated && !facts.is_rebuilt && member.members.size() == 1) facts.is_lone = true;
   return facts;
 }

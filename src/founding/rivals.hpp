@@ -16,12 +16,12 @@ struct Contender {
 // Returns the facts that `member` has reported about its cluster, and fills in what earlier versions do not send.
 [[nodiscard]] ClusterFacts facts_of(const PeerInfo& member);
 
-// Returns true if the cluster has a leader, and either has several members or was created with force-new-cluster.
+// Returns true if the cluster has a working majority, as shown by its having a leader. A single member is trivially its
+// own majority, so it counts only if force-new-cluster created it.
 [[nodiscard]] inline bool is_majority(const ClusterFacts& facts) { return facts.has_leader && !facts.is_lone; }
 
-// Returns true if the cluster `one` has a single member while `beside` is a working cluster, unless only `one` holds
-// data. Such a single member is probably a trial, or a backup that was restored by mistake. It never takes precedence
-// over `beside`.
+// Returns true if `one` is a single-member cluster that must give way to the working cluster `beside`. Such a member is
+// probably a trial, or a backup that was restored by mistake. Returns false if `one` holds data and `beside` does not.
 [[nodiscard]] bool is_stray(const ClusterFacts& one, const ClusterFacts& beside);
 
 // Returns the reason why cluster `a` takes precedence over cluster `b`, worded as the end of a sentence about `a`.
