@@ -14,8 +14,9 @@ namespace {
 // A stream's messages up to this size are copied into the output buffer, so that several of them can be sent with one
 // write.
 constexpr std::size_t copied_bytes_max = 1UL << 10;
-// When another message follows immediately, a stream's unsent output may accumulate up to this size. Together with one
-// more copied message, it stays below the 4 KiB that a stream may hold indefinitely.
+// When another message follows immediately, a stream's unsent output may accumulate up to this size. Adding one more
+// message of copied_bytes_max keeps it below 4 KiB. Above that size, the HTTP/2 server may abort a stream whose client
+// has stopped reading.
 constexpr std::size_t followed_bytes_max = 2816;
 
 bool is_grpc(std::string_view content_type) {
@@ -143,8 +144,8 @@ class GrpcStream final : public service::ClientStream {
     co_return std::move(*request);
   }
 
-  // Sends one response message, and waits if the client is slow. While it waits, the stream holds only a copy of a
-  // short message, or the data that a long message refers to.
+  // Sends one response message, and waits if the client is slow. A short message is copied into the stream's output
+  // buffer. A long one is sent directly from `reply`, so that a slow client does not cost a second copy.
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
     if (call_.stream().has_ended()) net::throw_cancelled();
     if (const auto refused = service::read_pairs(reply.response)) end_early(*refused);

@@ -24,8 +24,9 @@ class GrpcGateway final : public net::Http2Handler {
   // Returns a task that serves a unary call without a coroutine, if the request message has arrived together with the
   // headers, as it nearly always does. Otherwise it returns null.
   [[nodiscard]] std::unique_ptr<net::Http2Task> make_task(net::Http2Stream& stream) override;
-  // Returns true if the request must be served even while the server keeps new client connections waiting. This applies
-  // to HTTP pages, the JSON API, and gRPC's own services, such as its health check.
+  // While a member cannot serve clients, it delays new HTTP/2 connections so that gRPC clients use other members.
+  // Returns true if this request must be served even then. That applies to HTTP pages, the JSON API, and gRPC's own
+  // services, such as its health check.
   [[nodiscard]] bool ends_hold(const net::Http2Stream& stream) const override;
   // Returns true for an operator's request about this member itself: the methods that `etcdctl endpoint status`, `alarm
   // list` and `snapshot save` call.

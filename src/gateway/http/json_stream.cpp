@@ -170,7 +170,8 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
   void abort() override { writer_->abort(); }
 
   void end_with(const api::Status& refusal) {
-    // If a response line is partly written, no error line can follow it, so abort the response instead.
+    // Each message of the stream, including an error, is one line of JSON. If a message is only partly written, the
+    // error cannot follow it, so abort the HTTP response instead.
     if (line_) return writer_->abort();
     if (net::HttpResponse* head = writer_->unsent_head()) {
       head->status = static_cast<unsigned>(api::http_status(refusal.code));
