@@ -20,7 +20,8 @@ const AppliedDigests::Point* AppliedDigests::Ring::find(std::uint64_t number) co
 void AppliedDigests::on_applied(Index index, std::uint64_t effects, std::uint64_t state) {
   WW_ASSERT(index == last_.next());
   last_ = index;
-  // The entry's index is mixed in, so that the sum also depends on which entry had the effects.
+  // Hash the entry's index together with its changes, so that the same changes made by a different log entry give a
+  // different `sum_`.
   sum_ += mix(effects + mix(index.value));
   newest_.add({sum_, state});
   if (index.value % lasting_step == 0) lasting_.add({sum_, state});

@@ -1,10 +1,10 @@
 // AppliedDigests lets two members verify that applying the log had the same result on both. For some applied indexes it
-// keeps a point, which has two parts: a running sum over the record changes of the entries, and a digest of all state
-// other than the keys. Neither part depends on how the work was sliced, on the backend, on physical compaction, or on
-// when the store was opened.
+// keeps two hashes. One is a running sum of the hashes of all records that the log entries wrote or erased. The other
+// covers all state other than the keys, such as leases and users. Neither depends on how applying was split into steps,
+// on the backend, on physical compaction, or on when the store was opened.
 //
-// The digests do not cover keys that were already on disk at first(). The comparison of records between members covers
-// those keys. The Store owns this object and uses it on its thread. It does no I/O.
+// Keys that were already on disk when the store was opened are not covered. Members check those by comparing their
+// records. The Store owns this object and uses it on its thread. It does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -19,8 +19,8 @@ namespace whitewater::kv {
 class AppliedDigests {
  public:
   static constexpr std::uint64_t lasting_step = 256;
-  // The capacity of each of the two rings of digests. One ring covers the newest entries, and the other covers the
-  // newest indexes that are multiples of lasting_step. Each point in a ring takes 16 bytes.
+  // The capacity of each of the two ring buffers that hold the store's hashes for past applied indexes, at 16 bytes for
+  // each index. One ring covers the newest indexes, and the other the newest multiples of lasting_step.
   static constexpr std::size_t points_max = 4096;
 
   // `first` is the store's current applied index. `state` is a digest of everything but the keys, such as the
@@ -30,10 +30,12 @@ class AppliedDigests {
   // the records that the entry wrote and erased.
   void on_applied(base::Index index, std::uint64_t effects, std::uint64_t state);
 
-  // Returns the applied index at which this store was opened. The digest for that index is never dropped.
+  // Returns the applied index at which this store was opened. between() accepts this index for as long as the store is
+  // open.
   [[nodiscard]] base::Index first() const { return first_; }
-  // Returns the newest index whose digest is kept for a long time. That is the latest applied multiple of lasting_step,
-  // or first() if first() is later.
+  // Returns the latest applied index that is a multiple of lasting_step, or first() if that is later. The store's
+  // hashes for such an index are kept for about a million more entries, so a slow comparison between members can still
+  // use them.
   [[nodiscard]] base::Index lasting() const;
   // Returns a digest that is equal on two members if the entries in (after, upto] had the same effects on both and
   // their state at `upto` is the same. `after` may equal `upto`. Returns nullopt if no digest is kept for one of the

@@ -92,8 +92,8 @@ class AuthTable {
   Refusal grow(const AuthRecord& record, const Replace& replace);
   void erase(Place place, const Replace& replace);
   void raise_revision(const Replace& replace);
-  // Copies `record` into the in-memory table. Returns its Place, which still describes the previous version of the
-  // record.
+  // Copies `record` into the in-memory table, and returns the Place that tracks its stored id, size and digest. The
+  // Place is left unchanged, so the caller must update it.
   Place& enter(const AuthRecord& record);
 
   AuthSettings settings_;

@@ -41,8 +41,8 @@ struct WriteGroup {
   std::span<const RecordWrite> puts;
   std::span<const RecordId> erases;
   StoreMeta meta;
-  // True if this group is a step of a compaction, which has no puts and applies no log entry. As long as such steps do
-  // not change the meta record, the backend may defer their erases to a later step.
+  // True if this batch is a step of a compaction, so it only erases records and applies no log entry. If it also leaves
+  // `meta` unchanged, the backend may defer its erases to a later step.
   bool is_compaction = false;
 };
 
@@ -56,16 +56,16 @@ struct GroupLimits {
 // Selects how a read uses the record cache.
 enum class Caching : std::uint8_t {
   fill,
-  // Does not add the records to the cache. This is for a read that is larger than the cache and would evict its own
-  // first records.
+  // The read uses the record cache but does not add to it. This is for a read that is larger than the cache, and would
+  // only evict what it had just added.
   no_fill,
   bypass,  // Ignores the cache, in order to check what is on disk.
 };
 
 enum class WriteMode : std::uint8_t {
   may_refuse,  // The write returns false instead of waiting for background work.
-  // The write waits for background work. It returns false only while the disk is full, because waiting would not help
-  // then.
+  // The write waits until the backend's flushes and compactions have caught up. It is refused only while the disk is
+  // full, because waiting would not help then.
   must_accept,
 };
 
@@ -75,7 +75,8 @@ struct BackendFailure {
   // The description of the failure. For damage, it is the StoreDamage::sentence() of the first finding.
   std::string text;
   bool is_damage = false;
-  // True if a file read or a checksum failed. A check of the files also finds such damage, as long as it persists.
+  // True if the failure is an unreadable file or a wrong checksum. Reading the backend's files again shows whether such
+  // damage persists.
   bool is_of_files = false;
 };
 
@@ -152,11 +153,11 @@ class BulkWrite {
  public:
   virtual ~BulkWrite() = default;
 
-  // Adds a record to the group. Records must be added in ascending order, and all must belong to the current revision
-  // of the group's meta record.
+  // Adds a record to this bulk write. Records must be added in ascending order of id. All must have the revision
+  // `meta.current` that was passed to Backend::begin_bulk().
   virtual void add(RecordWrite put) = 0;
-  // Commits the group. Call it after the last add(), and call it again as long as it returns `running`. If it returns
-  // `no_room`, the backend is unchanged.
+  // Atomically commits all records of this bulk write. Call it after the last add(), and call it again as long as it
+  // returns `running`. If it returns `no_room`, the backend is unchanged.
   [[nodiscard]] virtual BackgroundWork finish() = 0;
 };
 
@@ -220,15 +221,16 @@ class Backend {
   // that write(), it is rejected as damaged.
   [[nodiscard]] virtual bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) = 0;
 
-  // Starts a flush of everything written so far. flushed_index() shows when the data is durable. Returns false if
-  // background work lags or the disk is full. The flush is then deferred until after the next write, so call this again
-  // if no write will follow.
+  // Starts a flush of everything written so far. flushed_index() shows when the data is durable.
+  //
+  // Returns false if the flush cannot start now, because background work lags or the disk is full. The backend retries
+  // it after the next write. If no write follows, the caller must retry.
   virtual bool flush_async() = 0;
   // Flushes everything written so far, and blocks until it is durable or the disk turns out to be full. Check
   // flushed_index() to see which of the two happened.
   virtual void flush() = 0;
-  // Returns the applied index of the last group that is known to be durable. The Raft log may be released up to this
-  // index. Any thread may call this.
+  // Returns the index of the last applied log entry whose changes are known to be durable in the backend. The Raft log
+  // may be compacted up to this index. Any thread may call this.
   [[nodiscard]] virtual Index flushed_index() const = 0;
   // Returns the space that the backend uses on disk and in write buffers, including garbage.
   [[nodiscard]] virtual std::uint64_t size_bytes() const = 0;

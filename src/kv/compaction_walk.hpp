@@ -19,14 +19,14 @@ namespace whitewater::kv {
 
 class CompactionWalk {
  public:
-  // A step visits at most this many keys for each record that it may remove. This also bounds a step that finds nothing
-  // to remove.
+  // A call of step() that may remove N obsolete records visits at most N times this many keys. This bounds its duration
+  // even if the keys have nothing to remove.
   static constexpr std::size_t keys_per_record = 8;
 
   enum class Step : std::uint8_t {
     more,      // Work remains, so call step() again.
     busy,      // The backend refused the write and nothing was erased. Retry later.
-    finished,  // The pass is complete, and the backend's meta record says so.
+    finished,  // The compaction has erased all obsolete records, and the store's metadata marks it as finished.
   };
 
   // Set `may_be_erased` if the index was loaded from a saved image. An earlier run of the process may then have erased
@@ -39,9 +39,9 @@ class CompactionWalk {
  private:
   static constexpr Revision period_revisions = 1024;
 
-  // The obsolete records of `period_revisions` consecutive revisions. The records of each key are in ascending order,
-  // so a crash during erasing leaves no gap in a key's history. As long as all records have sub-revision 0, each is
-  // stored as one bit in `firsts`.
+  // The obsolete records of `period_revisions` consecutive revisions. Each key's records are listed, and so erased,
+  // from oldest to newest. A crash while erasing therefore only shortens a key's history, and leaves no gap in it. To
+  // save memory, `firsts` holds one bit for each revision as long as all records have sub-revision 0.
   struct Period {
     std::bitset<period_revisions> firsts;
     std::vector<RecordId> ids;  // The explicit list of records. Once it is non-empty, `firsts` is no longer used.
@@ -64,7 +64,9 @@ class CompactionWalk {
   std::size_t gathered_count_ = 0;
   std::size_t gathered_bytes_ = 0;
   std::size_t gathered_bytes_max_ = 0;
-  bool is_erasing_ = false;  // True while the steps erase the gathered records, until none is left.
+  // True while step() erases the records in `gathered_` from the backend, and false while it searches the index for
+  // more obsolete records.
+  bool is_erasing_ = false;
 };
 
 }  // namespace whitewater::kv

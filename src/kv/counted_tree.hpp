@@ -38,7 +38,7 @@ class CountedTree {
   struct Path {
     std::array<Node*, depth_max> node{};
     std::array<unsigned, depth_max> position{};
-    unsigned depth = 0;  // The index of the leaf in `node` and `position`.
+    unsigned depth = 0;  // The level of the leaf, so node[depth] is the leaf and position[depth] is the slot in it.
   };
 
   // Iterates over the entries in key order. Any change to the tree invalidates the cursor.
@@ -69,8 +69,8 @@ class CountedTree {
     Builder(const Builder&) = delete;
     Builder& operator=(const Builder&) = delete;
 
-    // Appends an entry for `key`, which must be greater than all keys appended before. The caller must already have
-    // added the records of all earlier entries.
+    // Appends an entry for `key`, which must be greater than all keys appended before. The caller must have finished
+    // calling IndexEntry::push() on the earlier entries, because this function may read whether they are deleted.
     IndexEntry* append(std::string_view key);
 
    private:

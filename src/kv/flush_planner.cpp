@@ -13,10 +13,11 @@ bool FlushPlanner::maybe_hold(const WriteGroup& group) {
   if (!group.is_compaction) return false;
   WW_ASSERT(group.puts.empty());
   WW_ASSERT(group.meta.applied == meta_.applied);
-  // A group that changes the meta record is never held back. The last step of a compaction is such a group.
+  // Never defer a write that changes the store's metadata, such as the last step of a compaction.
   if (group.meta != meta_) return false;
-  // Holding erases back pays off only while new records keep filling tables. If too many erases pile up, stop holding
-  // them until the next large table is flushed.
+  // A compaction's erases are deferred so that they do not share an SST file with new records, which would make that
+  // file overlap older ones. If too many erases pile up, few new records are arriving. Stop deferring until the next
+  // large SST file is flushed.
   if (held_erases_.size() + group.erases.size() > limits_.held_erases_max) is_holding_ = false;
   if (is_holding_) held_erases_.insert(held_erases_.end(), group.erases.begin(), group.erases.end());
   return is_holding_;
@@ -25,9 +26,9 @@ bool FlushPlanner::maybe_hold(const WriteGroup& group) {
 GroupPlan FlushPlanner::plan(const WriteGroup& group) const {
   WW_ASSERT(group.meta.applied >= meta_.applied);
   GroupPlan plan;
-  // Bootstrapping from a restored store may set a revision that is lower than the provisional one. The old meta record
-  // must then be erased even if a large table has kept it, because the meta record with the highest id is the one that
-  // counts.
+  // A restored store has a provisional revision, which the cluster's bootstrap may lower. The store's metadata is keyed
+  // by revision, and the highest key counts. So the old metadata record must then be erased, even if it would normally
+  // be kept to end an SST file.
   plan.lowers_revision = group.meta.current < meta_.current;
   if (plan.lowers_revision) {
     WW_ASSERT_MSG(group.meta.applied == Index(1) && group.puts.empty(), "only a founding lowers the revision");
@@ -35,8 +36,8 @@ GroupPlan FlushPlanner::plan(const WriteGroup& group) const {
   const bool is_overwritten = group.meta.current == meta_.current;
   const bool stays = is_meta_left_ && !plan.lowers_revision;
   if (has_meta_ && !is_overwritten && !stays) plan.old_meta = meta_.current;
-  // A compaction step also writes the held erases. This keeps all erases in order, and writes them before the meta
-  // record marks the compaction as finished.
+  // A compaction step also writes the erases that earlier steps deferred. This keeps all erases in order, and writes
+  // them before the store's metadata marks the compaction as finished.
   if (group.is_compaction) plan.held_erases = held_erases_;
   return plan;
 }
@@ -46,8 +47,8 @@ FlushNeed FlushPlanner::on_written(const WriteGroup& group, std::uint64_t buffer
   on_meta(group.meta);
   is_meta_left_ = false;
   if (group.is_compaction) forget_held_erases();
-  // Flush a little before RocksDB would. RocksDB starts its own flush during a write, when it is too late to stop that
-  // write from erasing the meta record that should end the table.
+  // Flush a little before RocksDB would. RocksDB starts its own flush during a write, and that write erases the
+  // previous metadata record. The erase would land in the next SST file and make it overlap the flushed one.
   const bool is_full = buffered_bytes >= limits_.write_buffer_bytes / 8 * 7;
   if (is_flush_due_ || is_full) return FlushNeed::now;
   // Erases free no disk space while they are in the write buffer, so a finished compaction needs a flush if space is
@@ -65,7 +66,7 @@ FlushStep FlushPlanner::begin_flush(const FlushConditions& conditions) {
 FlushStep FlushPlanner::on_step(FlushStep step, bool has_succeeded) {
   WW_ASSERT(step != FlushStep::done);
   if (step == FlushStep::write_held_erases) {
-    // If the write failed, the erases stay held until the next large table is flushed.
+    // If writing the compaction's deferred erases failed, keep them and retry after the next large SST file is flushed.
     if (!has_succeeded) return FlushStep::done;
     forget_held_erases();
     return FlushStep::switch_erases;

@@ -1,14 +1,16 @@
-// FlushPlanner decides when RocksdbBackend flushes its write buffer, and which erases go into which table. The goal is
-// to produce tables that do not overlap, because RocksDB moves those down its levels without rewriting them. The
-// planner does no I/O. It takes write groups, sizes and the outcomes of writes, and returns decisions. It does not
-// track what is durable (see rocksdb/listener.hpp). The backend owns it and uses it on the store's thread.
+// FlushPlanner decides when RocksdbBackend flushes its write buffer, and which erases go into which table (SST file).
+// The goal is to produce tables whose key ranges do not overlap, because RocksDB moves those down its levels without
+// rewriting them. The planner does no I/O, and does not track what is durable (see rocksdb/listener.hpp). The backend
+// owns it and uses it on the store's thread.
 //
-// It follows three rules, whose reasons are in docs/decisions/0019-speed.md:
-// 1. A large ("separate") table keeps its last meta record, which the next group would normally erase.
-// 2. While large tables are being filled, a compaction's erases are held back for a table of their own.
+// Records are keyed by revision, so only erases make a new table overlap older ones. There are three rules
+// (docs/decisions/0019-speed.md):
+// 1. Each write stores the store's metadata under the newest revision, and erases the previous copy. That erase is
+//    skipped if the previous copy is in a large table that was just flushed.
+// 2. While new records are filling large tables, a compaction's erases are deferred and get a table of their own.
 // 3. A flush that cannot start now is retried after the next write.
 //
-// Held erases are lost when the process exits. That only sets the compaction back to an earlier step.
+// Deferred erases are lost when the process exits. The compaction then simply erases those records again.
 #pragma once
 
 #include <cstddef>
@@ -24,27 +26,28 @@ namespace whitewater::kv {
 
 struct FlushLimits {
   std::uint64_t write_buffer_bytes = 0;
-  // A table of at least this size is kept from overlapping the next table. A smaller table may overlap it, so that
-  // RocksDB merges the two.
+  // If a flush produces an SST file of at least this size, the next file's key range is kept from overlapping it, so
+  // that RocksDB need not rewrite it. Smaller files may overlap, so that RocksDB merges them.
   std::uint64_t separate_table_bytes_min = 0;
-  // The maximum number of erases to hold back. They are written in one turn of the event loop, which takes about 10 ms
-  // for this many.
+  // The maximum number of a compaction's erases that are deferred in order to get an SST file of their own. They are
+  // written in one turn of the event loop, which takes about 10 ms for this many.
   std::size_t held_erases_max = 40'000;
 };
 
 // The additional changes that the backend must write together with a WriteGroup.
 struct GroupPlan {
-  std::optional<Revision> old_meta;  // If set, the meta record of this revision must be erased.
-  // Erases that were held back, to be written before the group's own erases. The span is valid until the next non-const
-  // call of the planner.
+  // If set, the write must also erase the previous copy of the store's metadata, which is keyed by this revision.
+  std::optional<Revision> old_meta;
+  // The erases that earlier compaction steps deferred, which must be written before the batch's own erases. The span is
+  // valid until the next non-const call of the FlushPlanner.
   std::span<const RecordId> held_erases;
   bool lowers_revision = false;
 };
 
 enum class FlushNeed : std::uint8_t {
   none,
-  // Flush only if disk space is short. Checking the free space costs a system call, so the planner asks for it only
-  // when it matters.
+  // The backend should flush only if disk space is short. It checks the free space only in this case, because the check
+  // costs a system call.
   if_room_is_short,
   now,
 };
@@ -53,7 +56,8 @@ enum class FlushNeed : std::uint8_t {
 enum class FlushStep : std::uint8_t {
   switch_small_table,
   switch_separate_table,
-  // Writes the held erases without a meta record, which would extend their table's key range to the newest revision.
+  // Writes the erases that a compaction has deferred, for an SST file of their own. The store's metadata is not written
+  // with them, because it is keyed by the newest revision and would make that file overlap newer ones.
   write_held_erases,
   switch_erases,
   done,
@@ -69,13 +73,14 @@ class FlushPlanner {
  public:
   explicit FlushPlanner(const FlushLimits& limits) : limits_(limits) {}
 
-  // Gives the planner a meta record that was not part of a WriteGroup. This happens when the store is opened and when a
-  // bulk write ends.
+  // Records the store's current metadata when it does not come from on_written(). That is the case when the store is
+  // opened, and after a BulkWrite has added a very large revision.
   void on_meta(const StoreMeta& meta);
-  // Returns true if the planner holds the group's erases back for later. The caller must then not write the group.
+  // Returns true if `group` is a compaction step whose erases this object has taken over, to be written later. The
+  // caller must then not write `group`.
   [[nodiscard]] bool maybe_hold(const WriteGroup& group);
-  // Returns what must be written together with `group`. It does not change the planner's state, because the write may
-  // still be refused.
+  // Returns the extra erases that must go into the same RocksDB batch as `group`: the outdated metadata record, and any
+  // erases deferred by a compaction. It changes no state, because the write may still be refused.
   [[nodiscard]] GroupPlan plan(const WriteGroup& group) const;
   // Records that `group` was written as planned, and returns whether a flush is needed. `buffered_bytes` is the new
   // size of the write buffer. The function does not read the data that the group's spans point to.
@@ -86,7 +91,7 @@ class FlushPlanner {
   [[nodiscard]] FlushStep begin_flush(const FlushConditions& conditions);
   [[nodiscard]] FlushStep on_step(FlushStep step, bool has_succeeded);
 
-  // Returns the meta record of the last group that was written.
+  // Returns the store's metadata, such as its revision and applied index, as of the last write to RocksDB.
   [[nodiscard]] const StoreMeta& meta() const { return meta_; }
   [[nodiscard]] bool has_meta() const { return has_meta_; }
   [[nodiscard]] std::span<const RecordId> held_erases() const { return held_erases_; }
@@ -100,8 +105,8 @@ class FlushPlanner {
   FlushLimits limits_;
   StoreMeta meta_;
   bool has_meta_ = false;
-  // True if the current meta record is the last record of a large flushed table. The next group then does not erase it,
-  // so that the tables do not overlap.
+  // True if the current copy of the store's metadata is the last key of a large SST file that was just flushed. The
+  // next write then does not erase that copy, because the erase would make the next file's key range overlap that file.
   bool is_meta_left_ = false;
   bool is_flush_due_ = false;
   bool is_holding_ = false;

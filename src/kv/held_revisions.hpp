@@ -25,7 +25,9 @@ class HeldRevisions {
     Hold& operator=(const Hold&) = delete;
 
    private:
-    std::shared_ptr<HeldRevisions> all_;  // Ownership is shared because a cancelled read may outlive the store.
+    // Keeps the HeldRevisions alive for the destructor, because a cancelled read may destroy its Hold after the store
+    // is gone.
+    std::shared_ptr<HeldRevisions> all_;
     std::multiset<Revision>::iterator place_;
   };
 

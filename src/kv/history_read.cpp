@@ -42,8 +42,9 @@ void HistoryRead::end_piece() {
     upto_ = last_;
     return;
   }
-  // The piece ended at a limit, so its last revision may be incomplete. An incomplete revision is dropped and left to
-  // the next read. If it is the only revision so far, it is kept and the next piece continues it.
+  // This step of the read stopped at its size limit, possibly in the middle of a revision. An incomplete revision is
+  // dropped and left to the next HistoryRead. If it is the only revision so far, it is kept and the next step continues
+  // it.
   WW_ASSERT(!changes_.empty());
   const Revision newest = changes_.back()->kv.mod_revision;
   if (refused_.main > newest) {

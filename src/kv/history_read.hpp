@@ -28,24 +28,25 @@ class HistoryRead {
   // Reads the rest of one revision. `after` is the position() at which an earlier read stopped within that revision.
   HistoryRead(RecordId after, HistoryLimits limits) : HistoryRead(after.main, after.main, limits) { position_ = after; }
 
-  // Returns true once the read holds only complete revisions, which may be fewer than were requested. A revision with
-  // more changes than fit into one piece takes several pieces.
+  // Returns true once the changes read so far end at a revision boundary, which may be before the last requested
+  // revision. A revision that exceeds the HistoryLimits takes several calls of Store::read_on().
   [[nodiscard]] bool is_done() const { return upto_ != 0; }
   // Returns the last revision that the read covers. take_changes() returns the changes up to and including this
   // revision.
   [[nodiscard]] Revision upto() const { return upto_; }
   [[nodiscard]] std::vector<SharedChange> take_changes() { return std::move(changes_); }
-  // Returns the id of the last change read so far. Until is_done() is true, the changes read so far are the first part
-  // of a single revision.
+  // Returns the id of the last change read so far. While is_done() is false, this id lies within a revision that was
+  // too large to read in one step.
   [[nodiscard]] RecordId position() const { return position_; }
   [[nodiscard]] std::size_t change_count() const { return changes_.size(); }
 
  private:
   friend class Store;
-  // Returns the revision in which the next piece starts.
+  // Returns the revision in which the next call of Store::read_on() starts reading.
   [[nodiscard]] Revision next_revision() const { return changes_.empty() ? first_ : changes_.back()->kv.mod_revision; }
   void begin_piece();
-  // Adds a record to the current piece. Returns false if the piece ends before this record.
+  // Adds a stored record to the changes read so far. Returns false without adding it if it is past the requested
+  // revisions, or if this step of the read has reached its size limit.
   bool add(RecordId id, std::string_view bytes);
   void end_piece();
 
@@ -57,7 +58,8 @@ class HistoryRead {
   Revision upto_ = 0;
   std::size_t piece_changes_ = 0;
   std::size_t piece_bytes_ = 0;
-  // The first record that did not fit into the current piece, or zero if the piece reached the end of the range.
+  // The id of the record at which the current step of the read stopped because of its size limit. It is zero if the
+  // step read all requested revisions.
   RecordId refused_;
 };
 

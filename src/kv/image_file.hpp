@@ -20,17 +20,17 @@ class ImageFile {
   [[nodiscard]] virtual bool exists() const = 0;
   // Reads `size_bytes` bytes at `offset` into `out`, and waits for the disk. Returns false if they cannot be read.
   [[nodiscard]] virtual bool read(std::uint64_t offset, std::size_t size_bytes, std::string& out) = 0;
-  // Removes both the image and the draft of the next image, and waits for the disk.
+  // Removes the saved copy of the key index, and any unfinished new copy. It waits for the disk.
   virtual void remove() = 0;
 
   // begin_draft(), append() and publish() work in the background. They may be called only while state() is not
   // `running`.
   virtual void begin_draft() = 0;
   virtual void append(std::string bytes) = 0;
-  // Replaces the current image with the finished draft.
+  // Replaces the saved copy of the key index with the new copy that append() has written.
   virtual void publish() = 0;
-  // Returns the state of the last background operation. `no_room` stands for any failure, and means that the draft has
-  // been discarded.
+  // Returns the state of the last begin_draft(), append() or publish(). `no_room` stands for any failure, and means
+  // that the unfinished copy of the key index has been discarded.
   [[nodiscard]] virtual BackgroundWork state() = 0;
 };
 

@@ -28,7 +28,7 @@ struct ImagePoint {
   std::uint32_t lease_changes = 0;  // The number of lease changes within `revision`, as in StoreMeta.
   Revision compaction_finished = -1;
 
-  // Returns the highest record id that the image covers.
+  // Returns the highest record id that a copy of the key index saved at this point includes.
   [[nodiscard]] RecordId last() const { return {revision, record_sub_lease - 1 + lease_changes}; }
 };
 

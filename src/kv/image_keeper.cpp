@@ -58,8 +58,8 @@ void ImageKeeper::step(std::size_t units, std::optional<Index> applied) {
   } else if (draft.writer.has_bytes()) {
     file_->append(draft.writer.take_bytes());
   } else if (draft.end && backend_.flushed_index() >= *draft.end) {
-    // Publish only after the store has flushed everything that the draft depends on. Otherwise a crash could leave only
-    // an image that is newer than the store and so cannot be used.
+    // Replace the saved copy of the key index only after the store has flushed everything that the new copy depends on.
+    // Otherwise a crash could leave a copy that is newer than the store and so cannot be used.
     file_->publish();
     draft.is_published = true;
   }

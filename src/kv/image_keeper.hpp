@@ -18,21 +18,22 @@ class ImageKeeper {
   // `backend` and `indexes` must outlive the keeper.
   ImageKeeper(Backend& backend, const StoreIndexes& indexes, const StoreOpening& opening);
 
-  // Returns the state of the image and its draft. Here and in begin(), `written` is the amount that the store has
-  // written since it was opened, in scan_units.
+  // Returns the state of the saved copy of the key index, and of any new copy that is being written. Here and in
+  // begin(), `written` is how much the store has written since it was opened, as measured by scan_units().
   [[nodiscard]] ImageStatus status(std::uint64_t written, Revision current, Revision compacted) const;
-  // Starts a new draft at `point`, and discards any existing draft. The index must list exactly the records that the
-  // store has. Returns false if no draft can be started now.
+  // Starts writing a new copy of the key index as of `point`, and discards any unfinished copy. The index must list
+  // exactly the records that the store has. Returns false if no copy can be started now.
   [[nodiscard]] bool begin(ImagePoint point, std::uint64_t written);
-  // Does about `units` of work on the draft. `applied` is the store's applied index, or nullopt while an entry is only
-  // partly applied.
+  // Continues writing the new copy of the key index, by about `units` records. `applied` is the store's applied index,
+  // or nullopt while an entry is only partly applied.
   void step(std::size_t units, std::optional<Index> applied);
-  // Discards the draft. The store calls this when a compaction starts to remove records.
+  // Discards the unfinished copy of the key index, if any. The store calls this when a compaction starts to remove
+  // records.
   void drop_draft() { draft_.reset(); }
-  // Removes the image and stops writing new ones, so that the next startup reads every record.
+  // Removes the saved copy of the key index and stops writing new ones, so that the next startup reads every record.
   void stop();
-  // Returns true if the current image does not reflect the compaction that has finished at revision `finished`, or if
-  // there is no image.
+  // Returns true if the saved copy of the key index does not reflect the compaction that has finished at revision
+  // `finished`, or if there is no saved copy.
   [[nodiscard]] bool is_compaction_new(Revision finished) const {
     return !image_ || image_->point.compaction_finished != finished;
   }
@@ -40,9 +41,11 @@ class ImageKeeper {
  private:
   struct Image {
     ImagePoint point;
-    // The store's count of written data (in scan_units) at the moment when this image was started.
+    // How much the store had written since it was opened when this copy of the key index was started, as measured by
+    // scan_units().
     std::uint64_t written = 0;
-    // The cost (in scan_units) of the records newer than this image that the store had to read when it was opened.
+    // How much the store had to read at startup in addition to this saved copy of the key index, as measured by
+    // scan_units().
     std::uint64_t replayed = 0;
   };
   struct Draft {
@@ -55,7 +58,7 @@ class ImageKeeper {
   void write(Draft& draft, std::size_t units, std::optional<Index> applied);
 
   Backend& backend_;
-  ImageFile* file_;  // The file is null if no images are written for this store.
+  ImageFile* file_;  // The file that holds the saved copy of the key index. It is null if this store saves none.
   const StoreIndexes& indexes_;
   std::optional<Image> image_;
   std::optional<Draft> draft_;

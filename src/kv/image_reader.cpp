@@ -28,8 +28,9 @@ class ImageReader {
 
  private:
   [[nodiscard]] bool is_good() const { return image_.doubt == nullptr; }
-  // Marks the image as unusable for the reason `doubt` if `holds` is false. Only the first reason is kept. Returns
-  // whether the image is still usable.
+  // Checks a condition on the saved key index that is being loaded. If the condition `holds` is false, the file is
+  // rejected and `doubt` is recorded as the reason, unless there is an earlier one. Returns true if no check has failed
+  // so far.
   bool require(bool holds, const char* doubt = damaged) {
     if (!holds && is_good()) image_.doubt = doubt;
     return is_good();
@@ -81,8 +82,8 @@ class ImageReader {
     require(bytes(number()) == file_.owner(), "it is another store's");
     require(point.revision <= meta_.current && point.compaction_finished <= meta_.compaction_finished,
             "it is newer than the store");
-    // Reject the image if the store was compacted beyond the image's revision. That compaction may have erased the
-    // tombstone of a key that is alive in the image.
+    // Reject the saved key index if the store was compacted beyond the revision at which it was saved. That compaction
+    // may have erased the tombstone of a key that the saved index still lists as existing.
     require(meta_.compacted <= point.revision, "a compaction has overtaken it");
     indexes_.keys->forget_counts(point.revision);
   }

@@ -13,17 +13,19 @@
 namespace whitewater::kv {
 
 struct ReadImage {
-  // The reason why the image cannot be used, or null if it can. If it is set, the indexes may be partly filled.
+  // The reason why the saved key index cannot be used, or null if it can. If it is set, the indexes passed to
+  // read_image() may be partly filled.
   const char* doubt = nullptr;
   ImagePoint point;
   // The ids of the records that are not keys, such as leases, users and roles. The store may have erased some of them
-  // since the image was written.
+  // since the key index was saved.
   std::vector<RecordId> table_records;
-  // A sample of keys from across the image, to be checked against the store's records.
+  // A sample of keys from across the saved key index, to be checked against the store's records.
   std::vector<std::string> samples;
 };
 
-// Loads the image in `file` into `indexes`. `meta` is the store's meta record, with which the image must be consistent.
+// Loads the saved copy of the key index from `file` into `indexes`. The copy is rejected unless it is consistent with
+// `meta`, the store's current metadata.
 [[nodiscard]] ReadImage read_image(ImageFile& file, const StoreMeta& meta, const StoreIndexes& indexes);
 
 }  // namespace whitewater::kv

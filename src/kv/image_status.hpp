@@ -10,18 +10,21 @@ struct ImageStatus {
   enum class Draft : std::uint8_t {
     none,
     writing,
-    awaits_file,   // The draft is waiting for a write to its file.
-    awaits_flush,  // The draft is complete, but is newer than the store's flushed data.
+    awaits_file,   // The new copy of the key index is waiting for a write to its file.
+    awaits_flush,  // The new copy of the key index is complete, but is newer than the store's flushed data.
   };
 
   Draft draft = Draft::none;
-  std::uint64_t written = 0;  // The amount that the store has written since it was opened.
-  std::uint64_t backlog = 0;  // The amount that a startup would have to read now.
-  // The amount that a startup would have to read once the draft has replaced the image.
+  // The records that the store has written since it was opened, as measured by scan_units().
+  std::uint64_t written = 0;
+  // The records that a restart would now have to read to rebuild the key index, as measured by scan_units().
+  std::uint64_t backlog = 0;
+  // The records that a restart would have to read once the copy of the key index that is being written is saved, as
+  // measured by scan_units().
   std::uint64_t draft_backlog = 0;
-  std::uint64_t index_units = 0;  // The approximate number of records that an image would list.
-  // True if the store has been written to and compacted since its current image was made. That compaction or the next
-  // one may pass the image's revision, which makes the image unusable.
+  std::uint64_t index_units = 0;  // The approximate number of records that a saved copy of the key index would list.
+  // True if the store has been written to and compacted since the key index was last saved. A new copy is then needed
+  // soon, because a saved index is unusable once the store is compacted beyond the revision at which it was saved.
   bool is_compacted_since = false;
 };
 

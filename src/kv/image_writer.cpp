@@ -102,9 +102,9 @@ void ImageWriter::write_key(std::string_view key) {
   last_key_ = key;
 }
 
-// Writes one record of a key to the image. The index knows the version, creation revision and lease only for a key's
-// newest record, so older puts get placeholder values. When the image is loaded, a later record of the key overrides
-// them.
+// Serializes one revision of a key into the saved key index. The index knows the version, creation revision and lease
+// only for a key's newest revision, so older puts get placeholder values. That is harmless, because loading also keeps
+// these values only from the newest revision.
 void ImageWriter::write_record(const IndexEntry& entry, std::size_t position, const LeaseTable& leases) {
   const RecordMark mark = entry.mark(position);
   if (mark.tombstone) return write_item(ImageItem::record, {number(mark.main), mark.sub, 0});

@@ -1,6 +1,7 @@
-// ImageWriter serializes the store's in-memory indexes into an image. It works in slices, and the store keeps running
-// between them. It omits everything that is newer than its ImagePoint. No compaction may remove records while it is
-// working. ImageKeeper owns it and uses it on the store's thread. It does no I/O.
+// ImageWriter serializes the store's in-memory indexes into an image, a file that speeds up the next startup. The
+// writer works in short steps, and the store keeps running between them. Changes made after the given ImagePoint are
+// omitted. No compaction may remove records until the writer has finished. ImageKeeper owns the writer and uses it on
+// the store's thread. The writer does no I/O.
 #pragma once
 
 #include <initializer_list>
@@ -22,8 +23,9 @@ class ImageWriter {
 
   // Serializes about `units` more records. Returns true once nothing is left.
   [[nodiscard]] bool write_some(const StoreIndexes& indexes, std::size_t units);
-  // Ends the image and records `applied` in it. The changes that the writer omitted come from log entries up to
-  // `applied`, so only a store that has applied those entries can use the image.
+  // Finishes the serialized key index and records `applied` in it. Keys that changed during serialization must be
+  // completed from the store's own records at startup. So only a store that has applied the log up to `applied` can use
+  // the result.
   void end(Index applied);
   // Returns true if complete blocks are ready for take_bytes().
   [[nodiscard]] bool has_bytes() const { return !sealed_.empty(); }
@@ -44,7 +46,7 @@ class ImageWriter {
   ImagePoint point_;
   Stage stage_ = Stage::keys;
   std::string next_key_;
-  std::size_t next_mark_ = 0;  // The position of the next record to write in the history of next_key_.
+  std::size_t next_mark_ = 0;  // The position within the history of `next_key_` at which serialization resumes.
   std::string last_key_;       // The last key that was written.
   LeaseId next_lease_ = std::numeric_limits<LeaseId>::min();
   std::string block_;

@@ -62,8 +62,8 @@ class KeyIndex {
   static constexpr std::size_t count_log_max = 1UL << 16;
 
   // Bulk-loads an empty index. Keys must be added in ascending order, each followed by its records from oldest to
-  // newest. The index is valid only after the builder has been destroyed. These records are not entered into the log
-  // that serves counts at earlier revisions.
+  // newest. The index is valid only after the builder has been destroyed. The builder does not fill `count_log_`, the
+  // list of creations and deletions from which count() derives the number of keys at an earlier revision.
   class Builder {
    public:
     explicit Builder(KeyIndex& index) : index_(index), tree_(index.tree_) {}
@@ -160,9 +160,9 @@ class KeyIndex {
   void check_basic() const;
 
  private:
-  // One creation or deletion of a key, which is undone to compute a count at an earlier revision. `entry` never
-  // dangles. An entry is freed only when all its records are compacted, and by then its changes have been dropped from
-  // count_log_.
+  // One creation or deletion of a key. To count the keys of a range at an earlier revision, count() starts from the
+  // current number and undoes these changes. `entry` never dangles: an entry is freed only when all its records are
+  // compacted, and by then its changes have been dropped from count_log_.
   struct CountChange {
     Revision main = 0;
     const IndexEntry* entry = nullptr;

@@ -18,8 +18,8 @@ std::size_t allocated_bytes(std::size_t bytes) {
 
 }  // namespace
 
-// Holds the marks of a key's older records. A short history is kept in a vector. A long one is kept in a deque, which
-// grows and shrinks without copying millions of marks.
+// Holds one RecordMark for each older revision of a key. A short history is kept in a vector. A long one is kept in a
+// deque, which grows and shrinks without copying millions of elements.
 class IndexEntry::OlderMarks {
  public:
   [[nodiscard]] std::size_t size() const { return many_ ? many_->size() : few_.size(); }

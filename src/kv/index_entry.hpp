@@ -15,9 +15,10 @@
 
 namespace whitewater::kv {
 
-// Encodes the approximate size of a value in eleven bits, for the index's older records and for the quota. The code
-// holds the seven leading binary digits of the size, and the number of digits that follow them. Dropping those digits
-// rounds the size down by at most 1/64.
+// Encodes the approximate size of a value in eleven bits. The key index stores this code for a key's older revisions to
+// save memory, and the storage quota is computed from the same rounded sizes. The code holds the seven leading binary
+// digits of the size, and the number of digits that follow them. Dropping those digits rounds the size down by at most
+// 1/64.
 class ValueSize {
  public:
   static constexpr std::uint32_t bits = 11;
@@ -53,7 +54,8 @@ struct ReadPoint {
   explicit ReadPoint(RecordId first_unseen) : next(first_unseen) {}
 
   [[nodiscard]] bool ends_revision() const { return next.sub == 0; }
-  // Returns the newest revision of which at least one change is visible at this point.
+  // Returns the newest revision that a read at this point can see. For a read in the middle of a transaction, that is
+  // the transaction's own revision, although only its earlier changes are visible.
   [[nodiscard]] Revision revision() const { return ends_revision() ? next.main - 1 : next.main; }
 
   RecordId next;  // The first record that is not visible at this point.
@@ -113,8 +115,8 @@ class IndexEntry {
     __builtin_prefetch(reinterpret_cast<const char*>(this) + 64);
   }
   void prefetch_history() const { __builtin_prefetch(older_.get()); }
-  // Prefetches the memory to which the next older record will be appended. It reads the memory that prefetch_history()
-  // fetches, so call that function first.
+  // Prefetches the end of the key's list of older revisions, to which the next push() appends. It reads the memory that
+  // prefetch_history() fetches, so call that function first.
   void prefetch_history_end() const;
 
   // Appends the newest record to the key's history. Deleting a key allocates nothing, so deletes still work when the
@@ -138,9 +140,9 @@ class IndexEntry {
     std::uint64_t value_bytes_high : high_bits;
   };
   union State {
-    Put put;  // This member is active while the key exists.
-    // This member is active while the key is deleted. It holds the record before the tombstone, and its `main` is 0 if
-    // there is none.
+    Put put;  // The union holds this field while the entry's key exists.
+    // The union holds this field while the entry's key is deleted. It describes the record before the tombstone, and
+    // its `main` is 0 if there is none.
     RecordMark deleted;
   };
 

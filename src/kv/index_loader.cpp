@@ -61,8 +61,9 @@ void forget_erased(KeyIndex& keys, Revision compacted) {
   }
 }
 
-// Returns true if the index entries of the sampled keys match their stored records. This detects an image that was
-// written by a copy of this store whose history has diverged.
+// Spot-checks a key index that was loaded from its saved file. Returns true if the index entries of the keys in
+// `samples` match their stored records. This detects a file that was written by a copy of this store whose history has
+// diverged.
 bool do_samples_agree(const Backend& backend, const StoreMeta& meta, const StoreIndexes& indexes,
                       const std::vector<std::string>& samples) {
   return std::ranges::all_of(samples, [&](const std::string& key) {
@@ -90,8 +91,8 @@ const char* load_with_image(const Backend& backend, ImageFile& file, const Store
   backend.read_present(image.table_records, [&](std::size_t position, std::string_view bytes) {
     replay.add(image.table_records[position], bytes);
   });
-  // Do not count the lease, user and other table records read above, because a startup has to read them even with a
-  // newer image.
+  // These counters measure how much startup work saving the key index again would avoid. Exclude the leases, users and
+  // other non-key records read above, because every startup has to read them.
   loaded.opening.records = loaded.opening.record_bytes = 0;
   backend.for_each_after(image.point.last(),
                          [&](RecordId id, std::string_view bytes) { return replay.add(id, bytes); });
@@ -111,8 +112,8 @@ LoadedIndexes load_indexes(Backend& backend) {
     LoadedIndexes loaded;
     doubt = load_with_image(backend, *file, meta, loaded);
     if (doubt == nullptr) return loaded;
-    // Remove the rejected image. If it is newer than the store, it would appear valid once the store has caught up,
-    // even with a different history.
+    // Remove the saved key index, which was rejected. If it is newer than the store, it would appear valid once the
+    // store has caught up, even with a different history.
     file->remove();
   }
   LoadedIndexes loaded = scan(backend, meta);

@@ -14,7 +14,8 @@ namespace whitewater::kv {
 
 // Describes how the in-memory indexes were built when the store was opened.
 struct StoreOpening {
-  std::optional<ImagePoint> image;  // The point in history of the index image that was loaded, if one was used.
+  // If the key index was loaded from its saved copy, the revision and compaction state at which that copy was made.
+  std::optional<ImagePoint> image;
   // The reason why the index image was rejected and removed. It is empty if there was no image or if the image was
   // used.
   std::string doubt;
