@@ -10,8 +10,9 @@
 namespace whitewater::core {
 namespace {
 
-// A checksum of the entry's index and request id. Each process numbers its requests from a random start, so an entry that is
-// proposed after a disk was restored almost certainly gets another checksum than the original entry at that index.
+// A checksum of the entry's index and request id. Each process numbers its requests from a random start, so an entry
+// that is proposed after a disk was restored almost certainly gets another checksum than the original entry at that
+// index.
 std::uint32_t stamp_of(const Entry& entry) {
   if (entry.request == RequestId()) return 0;
   std::string bytes;
