@@ -23,27 +23,30 @@ class AdmissionWindow {
   static constexpr std::size_t request_cost = 512;
   static constexpr std::size_t wide_cost_min = 1UL << 20;
   static constexpr std::size_t narrow_cost_min = 32UL << 10;
-  // How long the window stays narrow after the last activity of a low-volume client.
+  // How long the limit on requests in flight stays low after the last activity of a low-volume client. The low limit
+  // keeps that client's latency short while another client floods this member.
   static constexpr base::Duration narrow_time = base::seconds(2);
 
   [[nodiscard]] std::size_t size() const { return size_; }
-  // Reports that a request has to wait because the window is full.
+  // Reports that a request has to wait because the requests in flight have reached their limit, size().
   void on_full(base::Instant now);
-  // Reports that requests with a total of `cost` have completed, the fastest of them after `latency`. `under_way` is
-  // the cost of all requests in flight, including the completed ones.
+  // Reports that requests with a total size of `cost` bytes have completed, the fastest of them after `latency`.
+  // `under_way` is the size of all requests in flight, including the completed ones. Both include `request_cost` for
+  // each request.
   void on_done(base::Instant now, std::size_t cost, base::Duration latency, std::size_t under_way);
-  // Reports a request from a low-volume client while another client floods this member. The window then narrows for
-  // `narrow_time`.
+  // Reports a request from a low-volume client while another client floods this member. The limit on requests in flight
+  // is then lowered for `narrow_time`, so that the low-volume client does not queue behind the flood.
   void on_modest_client(base::Instant now);
-  // Reports the cost of applied entries while a client floods this member, split into those proposed by this member and
-  // by others. A small share from other members indicates a low-volume client there, which narrows the window.
+  // Reports how many bytes of applied entries this member and the other members have proposed. Call it while a client
+  // floods this member. If the other members' share is small, their clients are low-volume and would queue behind the
+  // flood, so the limit on requests in flight is lowered.
   void on_applied(base::Instant now, std::size_t own_cost, std::size_t others_cost);
 
  private:
   struct Measurement {
     base::Instant began;
     std::size_t done_cost = 0;
-    bool is_full = true;  // True if the window has been full at some point since the last request completed.
+    bool is_full = true;  // True if a request has had to wait for admission since the last request completed.
   };
   struct Applied {
     base::Instant began;
@@ -57,7 +60,8 @@ class AdmissionWindow {
   std::size_t size_ = wide_cost_min;
   std::optional<base::Instant> narrow_until_;
   std::optional<base::Duration> round_trip_;  // The estimated latency of a request that does not have to queue.
-  // The lowest latency seen with a short queue since `round_trip_` was last renewed. It becomes the next estimate.
+  // The lowest request latency seen while few requests were in flight, so that it includes almost no queueing time. It
+  // periodically replaces the estimate in `round_trip_`.
   std::optional<base::Duration> next_round_trip_;
   base::Instant round_trip_renewed_at_;
   std::optional<Measurement> measurement_;

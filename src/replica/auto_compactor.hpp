@@ -49,8 +49,8 @@ class AutoCompactor {
   bool was_due_ = false;
   kv::Revision compacted_ = 0;  // The revision up to which this member last compacted as leader.
   std::optional<kv::Revision> asked_;
-  // The store's revision at each of the recent checks, oldest first. Once the list is full, its first element is one
-  // period old.
+  // Samples of the store's revision, taken every `interval_`, oldest first. They span at most the retention time
+  // `options_.period`, so the first sample is the revision to compact to.
   std::deque<kv::Revision> noted_;
 };
 

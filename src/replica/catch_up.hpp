@@ -13,10 +13,12 @@ namespace whitewater::replica {
 
 class CatchUp {
  public:
-  // Updates the lag. Call it periodically while a leader is known. `committed` is Node::known_committed(), and
-  // `applied` is the store's applied index. `is_of_this_term` is true if the last applied entry is from the current
-  // leader's term. Only then can the member count as caught up, because before such an entry even a new leader may not
-  // know how much is committed (thesis §6.4).
+  // Updates how far the store lags behind the commit index. Call it periodically while a leader is known. `committed`
+  // is Node::known_committed(), and `applied` is the store's applied index.
+  //
+  // `is_of_this_term` is true if the last applied entry is from the current leader's term. A new leader may not know
+  // how much is committed until it has committed such an entry (thesis §6.4), so the member cannot count as caught up
+  // without one.
   void observe(base::Instant now, base::Index committed, base::Index applied, bool is_of_this_term) {
     if (!lap_) lap_ = {now, committed};
     if (applied < lap_->goal) return;
@@ -28,8 +30,8 @@ class CatchUp {
 
   // Returns true if the store has caught up with a leader at least once since this process started.
   [[nodiscard]] bool has_caught_up() const { return has_caught_up_; }
-  // Returns how long the store has been working towards the commit index that was last noted. Returns zero if no leader
-  // has been heard from yet.
+  // Returns how far the store lags behind the cluster, as a duration. It is the time since observe() sampled the commit
+  // index that the store must reach next. Returns zero if no leader has been heard from yet.
   [[nodiscard]] base::Duration lag(base::Instant now) const { return lap_ ? now - lap_->begun : base::Duration{0}; }
 
  private:

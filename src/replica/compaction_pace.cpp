@@ -15,8 +15,8 @@ constexpr std::uint64_t erases_per_ten_writes = 14;
 constexpr std::uint64_t forgotten_per_erase = 5;
 constexpr base::Duration short_pause = base::milliseconds(1);
 constexpr base::Duration busy_pause = base::milliseconds(5);
-// The longest elapsed time for which one step catches up on work. It is enough to compensate for a late timer, but the
-// idle time between two compactions does not count.
+// The number of records in a compaction step is proportional to the time since the previous step, and this constant
+// caps that time. A late timer is thus made up for, but the idle time between two compactions does not cause a burst.
 constexpr base::Duration credit_max = base::milliseconds(50);
 constexpr std::uint64_t micros_per_second = 1'000'000;
 

@@ -23,9 +23,9 @@ class CompactionPace {
 
   // Updates the measured write rate. `written_records` is a running total, which restarts when the store is replaced.
   void on_time(base::Instant now, std::uint64_t written_records);
-  // Returns how many records to remove now, and how long to wait afterwards. `is_urgent` means that a client waits for
-  // the compaction to finish, or that space is short. `is_erasing` means that the records have left the index and are
-  // now being erased from the backend.
+  // Returns how many compacted records to process now, and how long to wait afterwards. `is_urgent` means that a client
+  // waits for the compaction to finish, or that space is short. A compaction first drops the records from the in-memory
+  // key index and then deletes them from disk. `is_erasing` is true in that second phase.
   [[nodiscard]] Step next_step(base::Instant now, bool is_urgent, bool is_erasing);
 
  private:

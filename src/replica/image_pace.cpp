@@ -7,11 +7,12 @@ namespace {
 
 using Draft = kv::ImageStatus::Draft;
 
-// No index image is written while a restart would have to scan fewer units (roughly, records) than this. Such a scan
-// takes less than 50 ms, so a small store has no image.
+// The key index is saved to disk only if a restart would otherwise have to scan at least about this many records to
+// rebuild it. A shorter scan takes less than 50 ms.
 constexpr std::uint64_t backlog_min = 16'384;
-// A new index image is due when the records that a restart would have to scan reach the index size divided by these
-// values. Scanning a record at startup costs about 30 times as much as loading it from the image.
+// A restart loads the saved copy of the key index, and scans the records that were written after it. A new copy is due
+// when those records amount to 1/16 of the index on a busy store, or 1/64 on a quiet one. Scanning a record costs about
+// 30 times as much as loading it from the copy.
 constexpr std::uint64_t busy_backlog_divisor = 16;
 constexpr std::uint64_t quiet_backlog_divisor = 64;
 
@@ -19,11 +20,13 @@ constexpr base::Duration period = base::milliseconds(200);
 // The store counts as quiet if it writes at most this many units (roughly, records) per `period`.
 constexpr std::uint64_t quiet_units_max = 100;
 constexpr base::Duration begin_interval = base::seconds(10);
-// How long a finished index image waits for the store to flush on its own before a flush is forced. A busy store
-// flushes regularly, and its own flushes produce better-sized tables.
+// A newly saved copy of the key index is usable only once the store has flushed the records that it covers. This is how
+// long to wait for that before forcing a flush. A busy store flushes regularly, and its own flushes produce
+// better-sized tables.
 constexpr base::Duration flush_patience = base::seconds(5);
 
-// The work done on the index image in one step while clients are writing. It takes about 0.1 ms.
+// Roughly how many records of the key index are saved to disk in one step while clients are writing. Such a step takes
+// about 0.1 ms.
 constexpr std::size_t busy_slice_units = 1024;
 constexpr std::size_t quiet_slice_units = 4096;
 constexpr base::Duration slice_pause = base::milliseconds(5);
@@ -32,8 +35,8 @@ constexpr base::Duration file_pause = base::microseconds(250);
 }  // namespace
 
 void ImagePace::note_writes(base::Instant now, std::uint64_t written) {
-  // A replaced store restarts its counter at zero. The subtraction then wraps around, so the store counts as busy for
-  // one period.
+  // `written` counts the store's writes, and restarts at zero when the store is replaced. The unsigned difference then
+  // wraps around to a huge value, so the store counts as busy for one `period`.
   const bool are_few = written - written_ <= quiet_units_max;
   if (are_few && now - period_began_ < period) return;
   is_quiet_ = are_few;
@@ -49,8 +52,8 @@ bool ImagePace::is_due(std::uint64_t backlog, const kv::ImageStatus& status) con
 ImagePace::Step ImagePace::next_step(base::Instant now, const kv::ImageStatus& status) {
   note_writes(now, status.written);
   Step step{.units = is_quiet_ ? quiet_slice_units : busy_slice_units};
-  // When the store first becomes quiet after a busy time, a new image may start without waiting for `next_begin_`. It
-  // may also replace a slowly written draft that is already out of date.
+  // When writes die down after a busy time, saving the key index may start at once, without waiting for `next_begin_`.
+  // If a save is still in progress but already out of date, it starts over.
   const bool has_become_quiet = is_quiet_ && !has_begun_in_quiet_;
   if (status.draft == Draft::none) {
     step.begins =

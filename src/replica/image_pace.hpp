@@ -22,9 +22,10 @@ class ImagePace {
   explicit ImagePace(base::Instant now) : period_began_(now), next_begin_(now) {}
 
   [[nodiscard]] Step next_step(base::Instant now, const kv::ImageStatus& status);
-  // Reports that the store has started a new index image, as Step::begins requested.
+  // Reports that the store has started to save its key index to disk, as Step::begins requested.
   void on_begun(base::Instant now);
-  // Returns how long to wait before the next step. `status` is the state of the index image after the last step.
+  // Returns how long to wait before calling next_step() again. `status` is the current progress of saving the key index
+  // to disk.
   [[nodiscard]] base::Duration pause(const kv::ImageStatus& status) const;
 
  private:
@@ -35,10 +36,11 @@ class ImagePace {
   std::uint64_t written_ = 0;  // The store's write counter at the start of the current measuring period.
   bool is_quiet_ = false;
   bool has_begun_in_quiet_ = false;
-  // The earliest time to start the next index image. The limit is ignored when the store has just become quiet.
+  // The earliest time at which the key index may be saved to disk again. A save may start sooner if the clients have
+  // just stopped writing.
   base::Instant next_begin_;
   base::Instant next_flush_;
-  // True if a flush of the store was already requested for the index image that is being written.
+  // True if a flush of the store was already requested so that the newly saved copy of the key index becomes usable.
   bool has_flushed_ = false;
 };
 

@@ -32,8 +32,8 @@ void LeaseClock::on_time(base::Instant now, const RaftState& raft) {
 
   if (std::exchange(term_, raft.term) == raft.term) return;
   term_start_ = time_;
-  // The election counts as the end of an outage even if the clock has run briefly since the interruption. A member that
-  // was frozen still believes in the old leader for a while before the election starts.
+  // This election ends an outage if lease time stopped at most detection_time() ago. Lease time may have advanced in
+  // between, because a member that was frozen still believes in the old leader for a while before the election starts.
   if (interrupted_at_ && time_ - *interrupted_at_ <= detection_time()) outage_end_ = time_;
 }
 

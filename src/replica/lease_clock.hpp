@@ -34,7 +34,8 @@ class LeaseClock {
       : election_timeout_(election_timeout), last_running_(now), last_progress_(now) {}
 
   void on_time(base::Instant now, const RaftState& raft);
-  // Sets whether the cluster refuses lease renewals, as it does when the log is full. The clock stops while it does.
+  // Sets whether the cluster refuses lease renewals, as it does when the log is full. Time in which renewals are
+  // refused does not count towards the expiry of leases.
   void set_refuses_renewals(bool refuses) { refuses_renewals_ = refuses; }
 
   [[nodiscard]] Time now() const { return time_; }
@@ -43,9 +44,9 @@ class LeaseClock {
   [[nodiscard]] Time term_start() const { return term_start_; }
   // Returns this clock's reading at the end of the last outage, or zero if there has been no outage.
   [[nodiscard]] Time outage_end() const { return outage_end_; }
-  // Returns the longest time for which the clock may keep running after an outage has begun. A leader without a
-  // majority steps down within two election timeouts. A follower that still heard from that leader notices within two
-  // more.
+  // Returns the longest time that this member may take to notice that the cluster has lost its quorum, and so to stop
+  // counting leases down. A leader without a majority steps down within two election timeouts. A follower that still
+  // heard from that leader notices within two more.
   [[nodiscard]] base::Duration detection_time() const { return 4 * election_timeout_; }
 
  private:
@@ -53,7 +54,7 @@ class LeaseClock {
   base::Instant last_running_;
   base::Instant last_progress_;  // The last time at which an entry was applied, or no entry was waiting to be applied.
   core::Index applied_;
-  core::Term term_;  // The Raft term in which the clock last ran.
+  core::Term term_;  // The last Raft term in which leases were counting down.
   bool refuses_renewals_ = false;
   bool is_running_ = false;
   Time time_{0};

@@ -8,13 +8,15 @@
 namespace whitewater::replica {
 namespace {
 
-// The limit on the number of leases that one call processes. It therefore also bounds how many leases one mark or
-// checkpoint command writes to the store.
+// The limit on the number of leases that the Lessor processes in one batch. It also bounds how many leases one
+// kv::MarkLeases or kv::CheckpointLeases command writes to the store.
 constexpr std::size_t looks_max = 2'000;
-// A lease counts as abandoned if it has not been renewed for this many TTLs while the cluster was working. Further
-// outages do not extend it.
+// A cluster outage normally gives every lease its full TTL again, so repeated outages could keep a lease alive forever.
+// To prevent that, outages stop extending a lease that has not been renewed for this many TTLs while the cluster was
+// working.
 constexpr int abandoned_after_ttls = 2;
-// The limit on how much of the revoke rate limit can accumulate while no lease expires.
+// The burst size of the rate limit on revoking expired leases. After an idle time, at most this duration's worth of
+// revokes is proposed at once.
 constexpr base::Duration revoke_credit_max = base::milliseconds(100);
 constexpr base::Duration kept_look_interval = base::milliseconds(500);
 
@@ -141,13 +143,13 @@ void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseC
     }
     Count& count = counts_.at(change.id);
     if (change.kind == kv::LeaseChange::Kind::marked) schedule(change.id, count, clock_.now());
-    // Adopt the leader's checkpoint if it leaves less time than this member's countdown. That leader has then tracked
-    // the lease for longer than this member.
+    // Adopt the remaining TTL that the leader has written to the log if it is shorter than this member's own count.
+    // This member's count can be too long, for example because it began only at this member's last restart.
     const Countdown checkpoint{clock_.now(), lease.remaining_seconds};
     if (change.kind == kv::LeaseChange::Kind::checkpointed && checkpoint.deadline() < count.countdown.deadline()) {
       count.countdown = checkpoint;
-      // Check the lease immediately. If the checkpoint was computed before an outage, the leader then replaces it with
-      // a new one.
+      // Make the lease due for a check now. The logged TTL may predate a cluster outage, which extends all leases. The
+      // leader then logs the corrected TTL at that check.
       schedule(change.id, count, clock_.now());
     }
   }
@@ -171,8 +173,8 @@ std::vector<kv::Command> Lessor::take_commands(const kv::LeaseTable& leases) {
     const kv::Lease& lease = entry->lease;
     const Time end = end_of(count);
     if (lease.mark == 0) {
-      // A lease must be marked before it is revoked or checkpointed. A renewal in flight clears the mark, which makes
-      // the later command ineffective; see kv::MarkLeases.
+      // Expiring a lease or logging its remaining TTL takes two commands, and kv::MarkLeases comes first. If a renewal
+      // is applied between the two, it clears the lease's mark and the second command has no effect.
       const Time mark_time = mark_time_of(count);
       const bool is_due = now >= mark_time;
       if (is_due) marks.ids.push_back(id);

@@ -34,7 +34,8 @@ struct LessorOptions {
   // How often the remaining time of a lease is written to the log. Without checkpoints, repeated restarts could extend
   // a lease forever.
   base::Duration checkpoint_interval = base::seconds(300);
-  // How long the lessor waits before it retries a command that has had no effect.
+  // How long the leader waits for a proposed step of a lease's expiry to be applied. After that it assumes that the
+  // proposal was lost, and proposes it again.
   base::Duration retry_after = base::seconds(3);
   // The rate limit for revoking expired leases. It lets clients' writes continue when many leases expire at once.
   std::int64_t revokes_per_second = 1000;
@@ -79,13 +80,15 @@ class Lessor {
     std::int64_t ttl_seconds = 0;
     bool is_inherited = false;
     std::optional<Queue::iterator> place{};
-    Time queued_for{0};  // A copy of the time under which the lease is stored in the queue at `place`.
+    // The time at which the leader must next check this lease. It is a copy of the lease's sort key in `queue_`.
+    Time queued_for{0};
   };
   // The timing state of each lease. No output depends on this map's iteration order.
   using Counts = boost::unordered_flat_map<kv::LeaseId, Count>;
 
-  // Returns the lease's countdown, including any extension by the last outage. The extension is computed on demand, so
-  // that the end of an outage does not have to update every lease.
+  // Returns the lease's remaining time. A lease gets its full TTL again after a cluster outage, because its client
+  // could not renew it. That extension is computed here on demand, so that the end of an outage does not have to update
+  // every lease.
   [[nodiscard]] Countdown countdown_of(const Count& count) const;
   [[nodiscard]] Time end_of(const Count& count) const;
   [[nodiscard]] Time mark_time_of(const Count& count) const;

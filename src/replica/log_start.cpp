@@ -17,15 +17,15 @@ core::LogStart take_log_start(log::RecoveredLog& recovered) {
 bool is_log_behind_snapshot(const log::RecoveredLog& recovered, core::Index applied,
                             const std::optional<core::TermRun>& installed) {
   if (!installed || applied != installed->first) return false;
-  // If the log starts after a gap from the store's applied index, a repair has reset the log. In that case the store is
-  // outdated, and not the log.
+  // If entries are missing between the store's applied index and the log's first entry, a repair has reset the log to a
+  // later position. The log is then ahead of the installed snapshot.
   if (recovered.first_index > applied.next()) return false;
   return recovered.last_index < installed->first || recovered.terms.term_at(installed->first) != installed->term;
 }
 
 log::LogAppend begin_behind_snapshot(log::RecoveredLog& recovered, core::TermRun end, std::uint64_t token) {
-  // The crash may also have lost the update to the snapshot's term. This member cannot have voted in that term then, so
-  // the vote is empty.
+  // Installing the snapshot raised this member's current term to the snapshot's, but the crash may have lost that
+  // write. A term that was never persisted cannot have a vote, so restore the term with an empty vote.
   if (recovered.hard_state.term < end.term) recovered.hard_state = {end.term, core::NodeId{}};
   recovered.first_index = end.first.next();
   recovered.last_index = end.first;

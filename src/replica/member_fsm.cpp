@@ -26,12 +26,12 @@ void count(const kv::LeaseChange& change, bool is_leader, MemberCounters& counte
 
 }  // namespace
 
-// Returns how urgently the log must release entries. Once half of its budget is in use, entries are kept only for
-// responsive followers. At three quarters, they are kept for no follower. `segments_overflow` is added to the budget
-// for the second threshold, but not for the first.
+// Returns how urgently the Raft log must discard old entries. Once half of its size budget is in use, entries are kept
+// only for responsive followers. At three quarters, they are kept for no follower. `segments_overflow` is added to the
+// budget for the second threshold, but not for the first.
 //
-// A log with few segments can be full below three quarters, because its reserve may exceed a quarter. That is critical
-// too, unless the log can still grow and only has to wait for a new segment.
+// A log with few segments can be full below three quarters, because it holds some of its space in reserve. A full log
+// always yields LogPressure::critical, unless it can still grow and only has to wait for a new segment.
 LogPressure pressure_of(const LogStatus& log) {
   const std::uint32_t used = log.segments - log.segments_free;
   const bool is_full_for_good = log.is_full && log.segments >= log.segments_max;
@@ -76,8 +76,8 @@ void MemberFsm::count_leases() {
   lessor_.on_time(replica_.now(), raft_state_of(replica_.node(), store.applied_index()));
   const std::vector<kv::LeaseChange> changes = store.take_lease_changes();
   for (const kv::LeaseChange& change : changes) count(change, replica_.is_leader(), counters_);
-  // When the cluster stops being a standby or being fenced, every lease restarts with its full TTL. Until then, clients
-  // renewed their leases at the source cluster, or could not reach the fenced one.
+  // Give every lease its full TTL again when this cluster starts to serve clients after being a standby or being fenced
+  // off from them. Clients could not renew their leases here during that time.
   const bool has_thawed = std::exchange(is_frozen_, store.standby().is_frozen()) && !is_frozen_;
   if (std::exchange(counted_store_, &store) == &store && !has_thawed) {
     lessor_.on_changes(store.leases(), changes);
@@ -135,7 +135,8 @@ void MemberFsm::on_peer_gone(base::Instant now, core::NodeId peer) {
 void MemberFsm::on_tick(base::Instant now, const LogStatus& log, ProcessStatus process) {
   watch_disk(log.oldest_write_age);
   replica_.on_tick(now);
-  // Update the lag before watch_sickness() reads it. Otherwise the time between two ticks would count as lag.
+  // Sample the store's progress before watch_sickness() reads the lag. The lag grows with the time since the last
+  // sample, so even an up-to-date store would otherwise appear to lag by one tick.
   note_catch_up(now);
   watch_sickness(log.oldest_write_age, process);
   watch_forks();
@@ -154,8 +155,9 @@ void MemberFsm::note_catch_up(base::Instant now) {
   const core::Node& node = replica_.node();
   if (node.leader().is_zero() || replica_.is_store_damaged()) return;
   const core::Index applied = replica_.store().applied_index();
-  // The member counts as caught up only once it has applied everything that its log held at startup. Before the
-  // restart, it may have committed and applied entries that the leader does not know to be committed yet.
+  // The member counts as caught up only once it has applied everything that its log held at startup. Reaching the
+  // leader's commit index is not enough: before the restart, this member may have committed and applied entries that a
+  // new leader does not yet know to be committed.
   const bool is_as_far_as_before = applied >= std::min(log_end_at_start_, node.log().last_index());
   catch_up_.observe(now, node.known_committed(), applied,
                     is_as_far_as_before && node.log().matches(applied, node.term()));

@@ -32,9 +32,11 @@ struct LogStatus {
   std::uint32_t segments_max = 0;
   bool is_full = false;
   base::Duration oldest_write_age{0};  // The age of the oldest log write that is still in flight.
-  // Releasing the log up to this index frees all damaged segments. It is zero if no segment is damaged.
+  // The index up to which the log must discard entries to get rid of all damaged segment files, or zero if none is
+  // damaged.
   core::Index damaged_upto{};
-  // The configured limit on the number of segments. `segments_max` exceeds it once the log has grown beyond it.
+  // The configured limit on the number of log segment files. A log that keeps entries for a lagging member may have
+  // more.
   std::uint32_t segments_budget = UINT32_MAX;
   // The number of segments that the log may currently have beyond its budget, to keep entries for a member that is
   // catching up.
@@ -67,14 +69,14 @@ struct MemberOptions {
   std::uint64_t quota_bytes = 0;  // The limit on the store's size. If it is 0, the store may fill its volume.
   AutoCompactorOptions auto_compaction = {};
   std::uint64_t index_bytes_max = UINT64_MAX;  // The limit on the memory that the key index may use.
-  // Lower bounds for the heartbeat interval and the election timeout that are used as time units to detect a sick
-  // member.
+  // The detection of slow or partitioned members (SicknessFsm) derives its thresholds from the heartbeat interval and
+  // the election timeout. If those are configured shorter than these values, it uses these values instead.
   base::Duration sickness_heartbeat_min{0};
   base::Duration sickness_timeout_min{0};
 };
 
 struct MemberEffects : Effects {
-  // The new configuration. It is set only if the configuration has changed since the last effects.
+  // The new Raft configuration, if it has changed since the last call of take_effects().
   std::optional<core::Configuration> configuration_in_force;
   std::vector<base::LogLine> notices;  // Log lines for the operator.
 };
@@ -84,7 +86,7 @@ struct MemberCounters {
   std::uint64_t reads_failed = 0;
   std::uint64_t entries_logged = 0;
   std::uint64_t disk_stalls = 0;  // The number of times that a log write took longer than `disk_stall_limit`.
-  // The number of leadership transfers that this member has started because it was sick.
+  // The number of leadership transfers that this member has started because a majority found it slow.
   std::uint64_t sick_hand_overs = 0;
   std::uint64_t leases_granted = 0;
   std::uint64_t leases_revoked = 0;
@@ -176,8 +178,8 @@ class MemberFsm {
   const kv::Store* counted_store_ = nullptr;
   std::set<core::NodeId> told_forks_;
   bool refuses_clients_ = false;
-  // The last seen value of kv::StandbyState::is_frozen(). It is true while the cluster is a standby or is fenced, and
-  // so must not expire leases or compact.
+  // True if this cluster was a standby of another cluster at the last check, or was fenced (closed to clients so that
+  // its standby can take over). In both states it must not expire leases or compact.
   bool is_frozen_ = false;
   // The tickets of the lessor's pending proposals. No client waits for their results.
   std::set<Ticket> lessor_tickets_;

@@ -15,7 +15,8 @@ namespace whitewater::replica {
 struct StoredState {
   core::Index applied;
   core::Configuration configuration;
-  // Set if the store is damaged. It is the index to which `configuration` belongs; see core::NodeStart.
+  // Set only if the store is damaged, to the log index up to which that store had applied entries. `configuration` is
+  // then the one at this index, which may be lower than `applied`; see core::NodeStart.
   std::optional<core::Index> damaged_at;
   std::vector<core::Acknowledged> acknowledged;
   std::optional<core::MissingEntry> missing;
@@ -41,9 +42,9 @@ struct StoredState {
 [[nodiscard]] core::Lineage lineage_at_start(const core::NodeStart& start, core::NodeId self);
 [[nodiscard]] core::EntryId end_of(const log::RecoveredLog& recovered);
 
-// Returns true if `missing` should overwrite the on-disk record of the committed entry that this member lacks.
-// `is_introduced` is true once the startup handshakes are over. From then on, a missing entry that this member never
-// acknowledged is ordinary lag and is not recorded.
+// A member that learns that its log lacks a committed entry saves that fact in a state file. Returns true if the file
+// should be updated to `missing`. Once the startup handshakes are over (`is_introduced`), a missing entry that this
+// member never acknowledged is ordinary replication lag, and is not saved.
 [[nodiscard]] bool is_worth_noting(const std::optional<core::MissingEntry>& missing, bool is_introduced);
 
 }  // namespace whitewater::replica

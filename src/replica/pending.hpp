@@ -25,15 +25,15 @@ struct PendingProposal {
     done,
   };
   State state = State::held;
-  // The error that the client gets if the proposal times out in the state `held`.
+  // The error that the client gets if the proposal times out while it still waits for a leader to accept it.
   base::Errc held_for = base::Errc::no_leader;
   base::SharedBytes payload;
   // Set instead of `payload` if the proposal is a configuration change.
   std::optional<core::ConfigurationChange> change;
   StageTimes times;
   base::Instant deadline;
-  // The ticket that the client waits for, which is the sequence number of the first attempt. It is zero if no client
-  // waits.
+  // The id under which the client waits for the result, or zero if no client waits. It is the proposal's original
+  // sequence number, and stays the same when a retry gives the proposal a new one.
   std::uint64_t client = 0;
   // Identifies the connection over which the proposal was forwarded to the leader. The replica numbers these
   // connections consecutively.

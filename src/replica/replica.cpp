@@ -83,7 +83,8 @@ base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accept
 }
 
 bool Replica::has_room_for_client(std::size_t command_bytes) const {
-  // Let the request through, because on_propose() refuses it immediately in these states.
+  // A replica with a damaged or read-only store refuses every write in on_propose(). Report room, so that the client
+  // gets that error at once instead of waiting in a queue.
   if (is_store_damaged() || is_read_only_) return true;
   if (node_.committed() - store_->applied_index() > options_.apply_backlog_entries_max / 2) return false;
   return pending_.count() == 0 || (pending_.count() < options_.pending_proposals_max / 8 * 7 &&
@@ -115,8 +116,8 @@ base::Result<Ticket> Replica::add_proposal(base::Instant now, PendingProposal pr
   return ticket;
 }
 
-// Marks the writes as cancelled. A retried write has a new sequence number, so tickets that are not found directly are
-// searched for among all pending proposals.
+// Marks the writes with these tickets as cancelled. A ticket is a write's original sequence number, so a lookup
+// normally finds the write. A retried write has a new sequence number, and is found by scanning all pending proposals.
 void Replica::on_cancelled(std::vector<Ticket> tickets) {
   std::erase_if(tickets, [this](Ticket ticket) {
     PendingProposal* proposal = pending_.find(ticket);
@@ -203,9 +204,9 @@ void Replica::on_log_read(base::Instant now, core::NodeId peer, std::vector<core
 
 void Replica::on_peer_connected(core::NodeId peer) { node_.on_peer_connected(peer); }
 
-// Forwarded proposals may have been lost with the old connection, so an empty transaction is proposed over the new one.
-// Once it or any other later proposal is applied, answer_applied() knows that the earlier ones which are still pending
-// were lost.
+// Proposals forwarded to the leader may have been lost with the old connection. To find out, this proposes an empty
+// transaction over the new one. Any proposal that did arrive precedes that transaction in the log, so those still
+// pending when it is applied were lost, and answer_applied() retries them.
 void Replica::on_link_up(base::Instant now, core::NodeId peer) {
   look_at_clock(now);
   if (peer == node_.leader()) take_reads_back();
@@ -245,9 +246,11 @@ void Replica::on_damage_found(base::Instant now, const std::string& sentence) {
   told_revision_ = 0;
 }
 
-// Switches to serving only reads, because the cluster's only store is damaged. Entries that stay unapplied have an
-// unknown outcome, so reads need not see them. That is true only if no client was answered from them. So this process
-// must have applied all entries of earlier terms, and all entries from when other members served clients too.
+// Switches to serving only reads, because the cluster's only store is damaged and cannot apply further entries.
+//
+// Linearizable reads may ignore the unapplied entries only if none of them was acknowledged to a client. That is
+// certain once the store has applied an entry of the current term and the latest configuration. Older entries may have
+// been acknowledged by an earlier process or by a former member.
 void Replica::become_read_only(const std::string& damage) {
   store_->note_damage(damage);
   is_read_only_ = true;
@@ -586,8 +589,9 @@ void Replica::answer_applied(const core::Entry& entry, kv::Applied applied) {
   pending_.finish(entry.request.sequence);
   if (connection <= settled_connection_) return;
   settled_connection_ = connection;
-  // Any proposal that this entry's leader received over an earlier connection precedes this entry in the log. So such
-  // proposals that are still pending were lost.
+  // This entry is the first applied proposal that was forwarded over a new connection to the leader. Whatever the same
+  // leader received over older connections precedes it in the log, and has been applied. So proposals that were sent
+  // over those connections and are still pending were lost.
   propose_lost_again([&](const PendingProposal& earlier) {
     return earlier.proposed_term == entry.term && earlier.connection < connection;
   });

@@ -29,8 +29,8 @@ struct ReplicaOptions {
   core::NodeOptions node;
   // The number of times that this member has started. It makes request ids unique across restarts.
   base::Incarnation incarnation;
-  // A random offset for request ids. It keeps a member that restarts on an older copy of its disk from reusing ids,
-  // although its incarnation repeats.
+  // A random offset for request ids. Request ids are derived from the member's count of starts, and that count repeats
+  // if the disk is restored from an older copy. The offset keeps the ids from repeating too.
   std::uint32_t sequence_offset = 0;
   // The time after which a request fails. The default matches etcd's, which is 5 s plus two election timeouts.
   base::Duration request_timeout = base::seconds(7);
@@ -53,11 +53,12 @@ struct ReplicaOptions {
 
 using Ticket = std::uint64_t;
 
-// How much of the log's size budget is in use, which determines for whom old entries are kept.
+// How full the Raft log is, relative to its size budget. The fuller it is, the fewer old entries it keeps for lagging
+// members.
 enum class LogPressure : std::uint8_t {
-  low,       // Entries are kept until every member has them.
-  high,      // Entries are kept only for members that respond to the leader.
-  critical,  // Entries are not kept for any other member.
+  low,       // The log is less than half full, and keeps old entries until every member has them.
+  high,      // The log is at least half full, and keeps old entries only for members that respond to the leader.
+  critical,  // The log is nearly full, and keeps no old entries for lagging members.
 };
 
 struct ProposalDone {
@@ -67,8 +68,8 @@ struct ProposalDone {
   // fate is unknown. A successful membership change has an empty response.
   base::Result<kv::CommandResponse> outcome;
   StageTimes times;
-  // Set if the key-value pairs of the response have yet to be read. The response then comes from this transaction; see
-  // kv::Applied.
+  // Set if the write returns key-value pairs that have not been read from the store yet. The caller must then build the
+  // client's response from this kv::Txn instead of from `outcome`; see kv::Applied.
   std::shared_ptr<kv::Txn> unread{};
 };
 
@@ -111,9 +112,12 @@ struct StallCounters {
   base::Duration last_gap{0};  // The duration of the last stall.
 };
 
-// Every input carries the current time, so whichever input comes first after a process stall detects that stall. The
-// replica then distrusts the leadership and the lease timing from before it. Otherwise it could answer a vote request
-// based on a clock that has jumped.
+// One member's Raft node, store and pending client requests.
+//
+// Every input carries the current time, so the first input after a pause of the process or a jump of its clock detects
+// the gap. A leader then drops its read lease, and a follower restarts the period in which it has promised its leader
+// not to vote. Otherwise the follower could help to elect a new leader while the old one still serves reads under its
+// lease.
 class Replica {
  public:
   Replica(ReplicaOptions options, core::NodeStart start, std::unique_ptr<kv::Store> store);
@@ -204,8 +208,8 @@ class Replica {
   void stop();
 
   // Returns the effects of all inputs since the last call, and applies at most one bounded batch of entries. If there
-  // is something to persist or send, applying is deferred to the next call. The disk and the other members then work
-  // while this member applies.
+  // is something to persist or send, it returns those effects first and leaves the applying to the next call. That way
+  // the log write and the messages are already in flight while this member applies.
   [[nodiscard]] Effects take_effects();
   // Returns true if work is left that needs no further input. The caller should let other tasks run, and then call
   // take_effects() again.
@@ -215,10 +219,9 @@ class Replica {
   // Returns true if the last take_effects() deferred applying entries. The caller should then call it again without
   // yielding to other tasks.
   [[nodiscard]] bool is_apply_put_off() const { return is_apply_put_off_; }
-  // Returns the index up to which the log may discard entries. These entries are durably applied on this member. The
-  // other members hold them too, as far as `pressure` allows waiting for them, and a member that still needs them gets
-  // a snapshot. The result is one entry lower than that, so that the first retained entry always has a known
-  // predecessor.
+  // Returns the index up to which the log may discard entries. It covers only entries that this member has durably
+  // applied. `pressure` determines whether entries are also kept for lagging members, which otherwise get a snapshot.
+  // One extra entry is kept, so that the first needed entry has a known predecessor.
   [[nodiscard]] core::Index releasable(LogPressure pressure = LogPressure::low) const;
   // Returns true if this member is the leader and keeps log entries only because a responsive follower still needs
   // them.
@@ -247,7 +250,8 @@ class Replica {
   // operator requests.
   [[nodiscard]] bool has_room_for_client(std::size_t command_bytes) const;
   [[nodiscard]] bool has_room_for_read() const { return pending_reads_ < options_.pending_reads_max / 8 * 7; }
-  // Returns the total cost of the applied commands that other members proposed, in the units of AdmissionWindow.
+  // Returns the total size in bytes of the applied commands that other members proposed, plus
+  // AdmissionWindow::request_cost for each command.
   [[nodiscard]] std::uint64_t applied_cost_of_others() const { return applied_cost_of_others_; }
   // Returns how long the last ReadIndex request took to be answered.
   [[nodiscard]] base::Duration last_read_time() const { return last_batch_time_; }
@@ -329,7 +333,8 @@ class Replica {
   std::vector<core::Entry> unapplied_;
   bool is_apply_put_off_ = false;
   bool is_persisting_ = false;  // True if the store has another batch of changes ready to write to its backend.
-  // True if reads or lost proposals became ready to send after the last Output was taken from the Node.
+  // True if the next take_effects() has requests to send: either waiting reads, or retries of proposals that were lost
+  // on their way to the leader.
   bool are_requests_due_ = false;
   bool is_read_only_ = false;
   // True if the replica is read-only and its store contains every write that was ever acknowledged to a client. Reads

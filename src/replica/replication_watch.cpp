@@ -10,16 +10,17 @@ namespace {
 // resigns. By the upper bound, the waiting writes have timed out.
 constexpr std::size_t patience_min = 3;
 constexpr std::size_t patience_max = 7;
-// The leader waits one more election timeout for each multiple of this many uncommitted bytes, because the link may
-// just be slow.
+// A leader whose entries do not reach a majority resigns after a timeout. That timeout grows by one election timeout
+// for every this many uncommitted bytes, because the link may just be slow.
 constexpr std::size_t bytes_per_timeout = 128UL << 10;
 
 // Returns true if the other voters could make progress without this leader. They must form a majority whose disks
 // accept entries, and one of them must be fit to lead. Otherwise resigning would only stop reads, and interrupt any
 // snapshot that a follower is receiving.
 bool can_others_go_on(const core::Node& node, const SicknessFsm& sickness) {
-  // A follower that started with a damaged store may not know the cluster's configuration. It then sends none of the health reports
-  // (pulses) that is_writing() relies on. It still votes and appends entries, so it counts towards the majority.
+  // is_writing() judges a follower's disk by its periodic health reports. A follower with a damaged store may send
+  // none, because it may not know the other members. It can still vote and append entries, so it counts without that
+  // check.
   const auto takes_entries = [&](core::NodeId id) {
     return id != node.id() && node.is_there(id) && !node.has_full_log(id) &&
            (sickness.is_writing(id) || !node.has_whole_store(id));

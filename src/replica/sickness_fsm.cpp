@@ -14,7 +14,8 @@ constexpr std::size_t samples_max = 16;
 // A peer counts as slow if at least this many of its last `samples_max` round trips were slow. The number is low
 // because a throttled process still answers some messages immediately.
 constexpr std::size_t late_samples_min = 6;
-// A member's delay must exceed that of the other members by this factor to count as clearly worse.
+// A member counts as slow only if its round-trip delay, log write time or apply lag exceeds that of a majority by this
+// factor.
 constexpr int worse_factor = 4;
 // Health reports (pulses) are normally sent once per this many heartbeat intervals. While something looks wrong, they
 // are sent twice per heartbeat interval.
@@ -55,8 +56,8 @@ void SicknessFsm::on_tick(base::Instant now, const core::Configuration& configur
 }
 
 base::Duration SicknessFsm::round_pause(const OwnState& own) const {
-  // Vary the normal interval between pulses. At a fixed interval, they could always reach a throttled process during
-  // the time slices in which it runs.
+  // Vary the interval between health reports, whose responses measure each peer's round-trip time. At a fixed interval,
+  // they could always reach a CPU-throttled peer just while it runs, and its slowness would go unnoticed.
   const base::Duration calm = calm_heartbeats * heartbeat_interval_ - static_cast<int>(round_ % 4) * margin();
   return is_suspicious(own) ? heartbeat_interval_ / 2 : calm;
 }
@@ -88,8 +89,8 @@ void SicknessFsm::on_message(base::Instant now, const core::Message& message) {
   if (found == peers_.end()) return;
   Peer& peer = found->second;
   if (pulse == nullptr) return on_answer(peer, std::get<core::PulseAnswer>(message.body).round);
-  // A lower round number means that the peer has restarted, possibly in another zone. So its baseline round-trip time
-  // is measured again.
+  // A peer numbers its health reports consecutively, so a number below the previous one means that it has restarted. It
+  // may now run in another zone, at a different network distance, so measure its baseline round-trip time again.
   if (pulse->round < std::exchange(peer.last_round, pulse->round)) peer.usual = heartbeat_interval_;
   peer.pulse = *pulse;
   peer.heard = now;
@@ -97,8 +98,8 @@ void SicknessFsm::on_message(base::Instant now, const core::Message& message) {
 
 void SicknessFsm::on_answer(Peer& peer, std::uint64_t round) const {
   peer.unanswered_rounds = 0;
-  // A connection delivers messages in order. So earlier pulses that are still unanswered were lost with a broken
-  // connection, and do not count as slow.
+  // The peer answers health reports in order. So any report older than `round` that is still unanswered was lost with a
+  // broken connection, and must not count as a slow round trip.
   std::erase_if(peer.samples, [&](const Sample& sample) { return sample.round < round && !sample.round_trip; });
   const auto sample = std::ranges::find(peer.samples, round, &Sample::round);
   if (sample == peer.samples.end() || sample->round_trip) return;
@@ -117,8 +118,8 @@ void SicknessFsm::send_round(const OwnState& own) {
                           .is_busy = own.is_busy,
                           .is_in_preferred_zone = own.is_in_preferred_zone};
   for (auto& [id, peer] : peers_) {
-    // Cap the baseline at the heartbeat interval, because the manual requires that interval to be at least the
-    // network's round-trip time.
+    // Let the baseline round-trip time to this peer drift upwards, but not above the heartbeat interval. Operators must
+    // set that interval to at least the network's round-trip time, so a longer delay is never just distance.
     peer.usual = std::min(peer.usual + ageing, heartbeat_interval_);
     if (peer.unanswered_rounds++ == 0) peer.unanswered_since = now_;
     if (peer.samples.size() == samples_max) peer.samples.pop_front();
@@ -214,9 +215,10 @@ Symptom SicknessFsm::judge_link_to_leader(const core::Configuration& configurati
   return is_silent(peers_.at(leader)) ? Symptom::cut_off : Symptom::slow_link;
 }
 
-// Updates `symptom_` from the currently observed `cause`, with a delay in both directions. A cause must persist, so
-// that one long pause or one slow write does not make the member sick. Some symptoms also outlast their cause, because
-// an overloaded member looks healthy as soon as its clients have left.
+// Updates the health problem that this member reports (`symptom_`) from the one that it observes right now (`cause`). A
+// problem is reported only after it has persisted, so that one long pause or one slow write is ignored. Some problems
+// are also reported for a while after they end, because an overloaded member looks healthy as soon as its clients have
+// left.
 void SicknessFsm::take_cause(Symptom cause) {
   if ((cause == Symptom::none) != (std::exchange(cause_, cause) == Symptom::none)) cause_changed_ = now_;
   const base::Duration lasted = now_ - cause_changed_;
@@ -224,8 +226,8 @@ void SicknessFsm::take_cause(Symptom cause) {
     if (!base::row_of(symptom_).lingers || lasted >= recovery_timeouts * election_timeout_) symptom_ = cause;
     return;
   }
-  // A member that is cut off from the majority becomes sick without further delay, because its peers have already been
-  // silent for an election timeout.
+  // A partition from the majority is reported without the usual delay, because the peers have already been silent for
+  // an election timeout.
   const bool is_alone = cause == Symptom::cut_off && late_.empty();
   if (is_alone || symptom_ != Symptom::none || cause == Symptom::entries_lost || lasted >= election_timeout_ * 3 / 2)
     symptom_ = cause;
@@ -284,8 +286,9 @@ std::vector<std::set<core::NodeId>> SicknessFsm::successors(base::Instant now) c
   return {preferred, healthy};
 }
 
-// Records a change of leader. If the old leader was slow, every member counts the change as a transfer for sickness. So
-// the backoff between such transfers grows even if each new leader becomes slow in turn.
+// Records a change of leader. A slow leader transfers its leadership, with an exponential backoff between such
+// transfers. Every member advances its own backoff when a slow leader is replaced, so that the backoff keeps growing if
+// each new leader becomes slow in turn.
 void SicknessFsm::note_leader(core::NodeId leader) {
   if (leader.is_zero() || leader == leader_) return;
   if (symptom_of(std::exchange(leader_, leader)) == Symptom::slow) on_hand_over(now_);

@@ -21,8 +21,8 @@ namespace whitewater::replica {
 // The facts about this member from which the SicknessFsm judges its health.
 struct OwnState {
   core::NodeId leader;
-  // True once the store has caught up after the start. Until then the member serves no clients and is never judged
-  // sick.
+  // True once the store has caught up after the start. Until then the member serves no clients, so it is not checked
+  // for being slow or partitioned.
   bool has_caught_up = true;
   base::Duration write_age{0};  // The age of the oldest log write that is still in flight.
   base::Duration lag{0};        // How long the store has been lagging behind the commit index, as measured by CatchUp.
@@ -55,11 +55,12 @@ class SicknessFsm {
     return peers_.empty() ? std::nullopt : std::optional(round_sent_ + round_pause_);
   }
   [[nodiscard]] std::vector<core::Message> take_messages() { return std::exchange(messages_, {}); }
-  // Returns the sets of members to which this sick leader should transfer the leadership now, with the preferred set
-  // first. The result is empty if no transfer is due.
+  // Returns the members that may take over, if this member is a slow leader and should transfer the leadership now. The
+  // first set holds the healthy members in the preferred zone, and the second, as a fallback, all healthy members. The
+  // result is empty if no transfer is due.
   [[nodiscard]] std::vector<std::set<core::NodeId>> successors(base::Instant now) const;
-  // Records that a sick leader has started a leadership transfer. The next such transfer must wait for a backoff
-  // period.
+  // Records that a leader has started a leadership transfer because it was slow. The next such transfer must wait for a
+  // backoff period.
   void on_hand_over(base::Instant now);
 
   [[nodiscard]] base::Symptom symptom() const { return symptom_; }
