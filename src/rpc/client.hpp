@@ -49,8 +49,9 @@ class Client {
   Client(Directory& directory, const Dispatcher& own) : directory_(directory), own_(own) {}
 
   // Sends `request` to `member` and returns the response. An empty request only checks that the member supports `kind`.
-  // The timeout `limit` excludes name resolution, because if DNS is down, the last known address is used only after the
-  // resolver has timed out.
+  //
+  // The timeout `limit` starts after name resolution. If DNS is down, the resolver falls back to the last known address
+  // only after its own timeout, which could otherwise use up all of `limit`.
   net::Awaitable<Answer> call(Kind kind, core::Member member, std::string request,
                               base::Duration limit = call_time_max);
   // Sends `request` to the leader, which may be this member. Fails with no_leader if none is known. It retries while

@@ -43,7 +43,8 @@ inline constexpr Kind goodbye{5, 66, 1, Caller::anybody};
 inline constexpr Kind removal{6, 67, 2, Caller::member};
 inline constexpr Kind lease{7, 68, 3, Caller::member};
 inline constexpr Kind attributes{8, 8, 4, Caller::same_cluster};
-inline constexpr Kind assign{9, 0, 4, Caller::same_cluster};  // This RPC has no response.
+// The leader tells a joining process to take the member id that is reserved for it. This RPC has no response.
+inline constexpr Kind assign{9, 0, 4, Caller::same_cluster};
 inline constexpr Kind usage{10, 70, 7, Caller::member};
 inline constexpr Kind standby_order{11, 71, 8, Caller::member};
 inline constexpr Kind forwarded{12, 72, 8, Caller::member};
