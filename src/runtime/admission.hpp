@@ -43,8 +43,9 @@ class Admission {
   [[nodiscard]] bool is_flooded() const {
     return count_ > flood_requests_min + flood_requests_per_flow * turns_.flow_count();
   }
-  // Must be called for every client request, read or write, while is_flooded() is true. A request from a client with
-  // nothing in this queue marks that client as low-volume, which narrows the admission window.
+  // Must be called for every client request, read or write, while is_flooded() is true. If the client has nothing in
+  // this queue, it is not part of the flood. The limit on requests in flight is then lowered, so that this client's
+  // requests do not queue behind the flood in the Raft log.
   void on_call(base::Flow flow, base::Instant now) {
     if (!turns_.has_flow(flow)) window_.on_modest_client(now);
   }
@@ -70,8 +71,8 @@ class Admission {
     const std::size_t cost = bytes + replica::AdmissionWindow::request_cost;
     const bool is_full = under_way >= window_.size();
     if (is_full) window_.on_full(now);
-    // A small request from a low-volume client may exceed a full window, so that it need not wait for a batch or a
-    // large write to finish.
+    // A small request from a low-volume client may exceed the limit on requests in flight, so that it need not wait for
+    // a batch or a large write to finish.
     const bool overtakes = turns_.is_front_sparse() && bytes <= turn_cost &&
                            under_way < std::max(window_.size(), filled_to_) + sparse_cost_max;
     if ((is_full && !overtakes) || !has_room(bytes)) return std::nullopt;
@@ -107,7 +108,8 @@ class Admission {
   }
 
   replica::AdmissionWindow window_;
-  // The cost in flight right after the last request that was admitted while the window was not full.
+  // The size in bytes of all requests in flight, just after the last regular admission. It can exceed the limit
+  // `window_.size()` if that request was large.
   std::size_t filled_to_ = 0;
   base::SharedCount count_;
   base::FairQueue turns_{turn_cost};

@@ -17,18 +17,18 @@ class CopiedCluster {
   // member's address in the Raft configuration, and `own_address` is the address at which this copy can be reached now.
   CopiedCluster(base::ClusterId original, const std::string& name, const std::string& old_address,
                 const std::string& own_address);
-  // Returns a mapping for a new single-member cluster, in which every configuration contains only `survivor`, at its
-  // given address. `seed` must be random; the new ids are derived from it.
+  // Returns a mapping from the old cluster's ids and configurations to those of a new cluster whose only member is
+  // `survivor`, at its given address. `seed` must be random, because the new ids are derived from it.
   [[nodiscard]] static CopiedCluster of_one(const core::Member& survivor, const std::string& seed);
 
   [[nodiscard]] base::ClusterId cluster() const { return cluster_; }
   [[nodiscard]] base::NodeId node(base::NodeId original) const;
-  // Returns `original` with the members' new ids and addresses. If only the DNS domain has changed, each member keeps
-  // its host name in the new domain. Otherwise the old addresses could reach the original cluster, so unresolvable
-  // placeholders replace them until the copies have found each other.
+  // Returns `original` with the member ids and addresses of the cluster that is formed from copied disks. If only the
+  // DNS domain has changed, each member keeps its host name in the new domain. Otherwise the old addresses could reach
+  // the original cluster, so unresolvable placeholders replace them until the new members have discovered each other.
   [[nodiscard]] core::Configuration configuration(const core::Configuration& original) const;
-  // Returns a log entry converted for the new cluster. Only the payload of a configuration entry changes, because no
-  // other entry refers to members.
+  // Returns the log entry `original` with the member ids and addresses of the cluster that is formed from copied disks.
+  // Only configuration entries change, because no other entry refers to members.
   [[nodiscard]] core::Entry entry(core::Entry original) const;
   [[nodiscard]] core::HardState hard_state(core::HardState original) const;
 
@@ -37,9 +37,11 @@ class CopiedCluster {
 
   std::string seed_;
   base::ClusterId cluster_;
-  std::string old_domain_;  // The DNS domain of the original member's address, or empty if that address has none.
+  std::string old_domain_;  // The DNS domain of the member whose disk was copied, or empty if its address has none.
   std::string new_domain_;
-  std::optional<core::Member> survivor_;  // The only member, with its new id. Only of_one() sets it.
+  // Set by of_one() when a single member is turned into a cluster of its own. It holds that member, with the id that it
+  // has in that cluster.
+  std::optional<core::Member> survivor_;
 };
 
 }  // namespace whitewater::runtime

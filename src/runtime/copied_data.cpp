@@ -14,8 +14,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The file that records an unfinished conversion of copied data. It holds the next step and the new member and cluster
-// ids. Earlier versions can also finish a conversion from it.
+// The name of the file that exists while a copied data directory is being given new member and cluster ids. It holds
+// the next step and the new ids, so that a restart can finish the job. Older releases understand this file too.
 constexpr const char* plan_name = "renaming";
 constexpr const char* step_put_aside = "put-aside";  // In this step, the old log's segments are removed.
 constexpr const char* step_move_in = "move-in";      // In this step, the new log's segments are moved into place.
@@ -43,7 +43,8 @@ void prepare_renaming(const log::DataDir& directory, const CopiedState& state, c
   write_log_beside(directory, new_log_dir(directory), options, to.hard_state(state.hard_state), state.applied, entries,
                    sink);
   if (const auto configuration = core::decode_configuration(store.configuration())) {
-    // An earlier start that was interrupted at this point may already have converted the store's configuration.
+    // The store's configuration may already contain the new member ids, if an earlier start crashed just after this
+    // step.
     const bool is_renamed = configuration->contains(to.node(state.log.node));
     if (!is_renamed) store.rename_configuration(core::encode(to.configuration(*configuration)));
   }
@@ -62,8 +63,9 @@ bool finish_renaming(log::DataDir& directory) {
   }
   move_log_in(directory, new_log_dir(directory));
   directory.become(base::NodeId(node), base::ClusterId(cluster));
-  // Forget the old cluster's members before removing the plan file. Otherwise a crash would leave this member waiting
-  // for entries of the old cluster.
+  // Delete what this member knows about the cluster that its data was copied from, before removing the file that makes
+  // a restart repeat these steps. In the other order, a crash could leave the member waiting for entries that only the
+  // original cluster has.
   MemberNotes(directory.path()).forget_members();
   remove_whole(directory.path(), plan_name);
   fs::remove_all(new_log_dir(directory));

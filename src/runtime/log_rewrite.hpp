@@ -29,8 +29,9 @@ void rewrite_log(const log::DataDir& directory, log::LogOptions options, core::H
 // if it completed a rewrite.
 bool finish_log_rewrite(const log::DataDir& directory);
 
-// The individual steps of a log rewrite, for a caller that records its own progress. Each step can safely be repeated
-// until the next one has begun.
+// Writes a new Raft log into `folder`, and leaves the current log in place. This is the first of the three steps of
+// rewrite_log(), followed by remove_old_log() and move_log_in(). They are public for a caller that records its own
+// progress. Each step can safely be repeated until the next one has begun.
 void write_log_beside(const log::DataDir& directory, const std::string& folder, log::LogOptions options,
                       core::HardState hard_state, core::TermRun base, const std::deque<core::Entry>& entries,
                       base::LogSink& sink, const std::vector<log::Slot>& spare_slots = {});

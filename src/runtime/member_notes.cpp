@@ -58,8 +58,8 @@ std::optional<core::MissingEntry> decode_missing(std::string_view text) {
   std::uint64_t index = 0;
   std::uint64_t term = 0;
   std::string kind;
-  // Versions 1.2 to 1.4 wrote a second line with a "promised" entry, which is ignored here. They wrote index 0 in the
-  // first line if no other entry was missing.
+  // Only the first line of the file is read. Versions 1.2 to 1.4 also wrote a second line, and put index 0 into the
+  // first if they needed only the second. So index 0 means that the log lacks no entry.
   if (!(in >> index >> term >> kind) || index == 0) return std::nullopt;
   return core::MissingEntry{{core::Index(index), core::Term(term)}, kind == "acknowledged"};
 }

@@ -29,7 +29,9 @@ struct Place {
 struct ClosureNote {
   base::ClusterId cluster{};
   bool is_closed = false;
-  base::Index as_of{};  // The log index at which `is_closed` was valid, or zero if nothing is known.
+  // The log index as of which the cluster is known to reject or accept plaintext peers (`is_closed`), or zero if
+  // nothing is known.
+  base::Index as_of{};
   // If an operator has re-enabled plaintext between members, the cluster does not disable it automatically before this
   // time.
   std::int64_t open_until_unix_s = 0;
@@ -37,7 +39,7 @@ struct ClosureNote {
 };
 
 struct LineageNote {
-  // The cluster in which the lineage was recorded. The data directory may have moved to another cluster since.
+  // The cluster to whose Raft log `lineage` refers. The data directory may have moved to another cluster since.
   base::ClusterId cluster{};
   core::Lineage lineage{};
   bool operator==(const LineageNote&) const = default;
@@ -67,12 +69,12 @@ class MemberNotes {
   // Returns the stored summary of the terms in this member's log. The result is empty if it was recorded in a cluster
   // other than `cluster`.
   [[nodiscard]] core::Lineage lineage(base::ClusterId cluster) const;
-  // Returns true if another member has reported that this data is a copy of a member that is still running.
+  // Returns true if this data directory was copied from another member that is still running, as a peer has reported.
   [[nodiscard]] bool is_copy() const { return is_copy_; }
   [[nodiscard]] std::vector<SmallFile> files() const;
 
-  // These functions write a state file if its value has changed. The files are durable on return, except that a power
-  // failure may lose the latest update of `closure` (or of `acknowledged`, which begin_storing() writes).
+  // These functions write a state file if its value has changed. The file is durable on return, except that a
+  // ClosureNote is not synced and may be lost in a power failure.
   void store(const std::optional<core::MissingEntry>& missing);
   void store(const Place& place);
   void store(const ClosureNote& closure);
@@ -82,8 +84,9 @@ class MemberNotes {
   // end_storing().
   [[nodiscard]] std::function<bool()> begin_storing(std::vector<core::Acknowledged> acknowledged, LineageNote lineage);
   void end_storing(bool is_written);
-  // Deletes the stored acknowledgements, missing entry and lineage. It is called when this member no longer belongs to
-  // the cluster that they describe.
+  // Deletes the state files that describe the cluster's Raft log: how far each member has acknowledged it, which
+  // committed entry this member lacks, and the summary of its terms. It is called when this member's data no longer
+  // belongs to that cluster.
   void forget_members();
 
  private:
@@ -94,8 +97,8 @@ class MemberNotes {
   ClosureNote closure_;
   bool is_copy_ = false;
   LineageNote lineage_;
-  // The values that another thread is currently writing. Until it finishes, each of the two files has either its old or
-  // its new content.
+  // The contents that another thread is writing to the state files `acknowledged` and `lineage`, between
+  // begin_storing() and end_storing(). During that time, each file has either its old or its new content.
   std::optional<std::pair<std::vector<core::Acknowledged>, LineageNote>> being_stored_;
   bool is_store_failed_ = false;
 };

@@ -106,8 +106,8 @@ void RepairNotes::note_guarded(bool is_guarded) { note_flag(guarded_name, is_gua
 
 void RepairNotes::note_doubts_majority(bool doubts) { note_flag(restored_majority_name, doubts_majority_, doubts); }
 
-// Returns the files that the scrub checks and rewrites. `repairs` is left out, because an operator deletes that file to
-// reset a disk's repair count.
+// Returns the state files that the scrub verifies, and restores if they are damaged or missing. The file `repairs` is
+// left out. An operator deletes it to reset a disk's repair count, and the scrub would bring it back.
 std::vector<SmallFile> RepairNotes::files() const {
   std::vector<SmallFile> files;
   if (!difference_.empty()) files.push_back({differs_name, sealed(difference_)});

@@ -16,14 +16,14 @@ namespace whitewater::runtime {
 inline constexpr std::size_t noted_repairs_max = 1000;
 
 struct PassNote {
-  // The time at which the last complete pass ended. Until a pass has completed, it is the time at which the first one
-  // began.
+  // The time at which this check (the scrub, or the comparison with other members' stores) last finished a complete run
+  // over the data. Until then, it is the time at which the first run began.
   std::int64_t ended_unix_s = 0;
   bool has_ever_ended = false;
   bool is_running = false;
   std::uint64_t done_bytes = 0;
-  // `major` and `minor` hold the position at which a pass resumes. The scrub and the comparison each define their own
-  // meaning for them.
+  // `major` and `minor` hold the position at which an interrupted check of the data resumes after a restart. The scrub
+  // stores a file and an offset in them, and the comparison with other members' stores a record id.
   std::uint64_t major = 0;
   std::uint64_t minor = 0;
   bool operator==(const PassNote&) const = default;
@@ -54,8 +54,9 @@ class RepairNotes {
   [[nodiscard]] bool doubts_majority() const { return doubts_majority_; }
   [[nodiscard]] std::vector<SmallFile> files() const;
 
-  // These functions ignore write errors, so a full volume may lose any of the updates. If a recorded difference is
-  // lost, the next comparison of the stores finds it again.
+  // The following functions save their arguments in state files and ignore write errors, so an update may be lost on a
+  // full volume. If the note that this store differs from the majority's is lost, the next comparison between the
+  // members finds the difference again.
   void note_repair(std::int64_t unix_s, const std::string& damage);
   void note_difference(const std::string& store_folder, const std::string& sentence);
   void forget_difference();

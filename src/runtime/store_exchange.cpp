@@ -60,7 +60,8 @@ net::Awaitable<void> StoreExchange::run() {
   while (true) {
     co_await net::sleep_aligned(retire_interval);
     if (!replaced_.empty() && !is_reading_()) {
-      // Keep a damaged store until its replacement has caught up with it, unless the replacement is damaged too.
+      // After a repair, keep the old, damaged store on disk until the new store has applied as many entries as the old
+      // one had. Do not wait for that if the new store is damaged too.
       const bool is_catching_up = member_()->is_store_damaged() && !member_()->node().is_store_damaged();
       std::erase_if(replaced_, [&](Replaced& one) {
         if (one.store->is_held() || (is_catching_up && !one.is_discarded)) return false;

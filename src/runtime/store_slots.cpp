@@ -27,8 +27,9 @@ constexpr const char* prefix = "store-";
 // The suffix that a repair adds to a damaged store's directory (kv/rocksdb/repair.cpp).
 constexpr const char* damaged_suffix = ".damaged";
 constexpr const char* record_name = "store.current";
-// The record file is little-endian: u32 magic, u16 version, blob name, u64 index, u64 term, and a u32 CRC-32C of all
-// preceding bytes. Every later version must begin with the same two fields and end with that checksum.
+// The file `store.current` names the active store's directory. It is little-endian: u32 magic, u16 version, blob name,
+// u64 index, u64 term, and a u32 CRC-32C of all preceding bytes. Every later version must begin with the same two
+// fields and end with that checksum.
 constexpr std::uint32_t record_magic = 0x54535757;
 constexpr std::uint16_t record_version = 1;
 constexpr std::size_t record_bytes_max = 4096;
@@ -91,7 +92,8 @@ void StoreSlots::read_record() {
     if (::access(path.c_str(), F_OK) == 0) {
       throw FatalError(ExitCode::disk, "cannot read " + path + ": " + std::strerror(errno));
     }
-    // Until the store is first replaced, there is no record file, and the store is in its initial directory.
+    // The file `store.current` is first written when the store is replaced. Until then its absence is normal, and the
+    // store is in its initial directory.
     const auto folders = folders_with_files(data_dir_);
     if (!folders.empty() && !folders.contains(first_name)) do_without_record(path + " is missing");
     return;
@@ -123,9 +125,11 @@ void StoreSlots::read_record() {
   next_ = *number_of(name) + 1;
 }
 
-// Finds the store when its record file is lost or damaged. The last index of the installed snapshot is then unknown, so
-// the server may refuse a start that would be safe. It cannot distinguish a log that was about to be reset after a
-// snapshot from a log that has lost its tail.
+// Finds the store's directory when `store.current`, the file that names it, is lost or damaged.
+//
+// That file also holds the last index of the installed snapshot. Without that index, a log that ends before the store's
+// state looks truncated, even if a crash only interrupted its reset after a snapshot. So the server may refuse a start
+// that would be safe.
 void StoreSlots::do_without_record(const std::string& problem) {
   const auto folders = folders_with_files(data_dir_);
   if (folders.size() != 1) {
@@ -154,7 +158,7 @@ std::string StoreSlots::fresh() { return data_dir_ + "/" + prefix + std::to_stri
 
 void StoreSlots::activate(const std::string& folder, core::TermRun end) {
   const std::string name = std::filesystem::path(folder).filename().string();
-  // The new store's directory entry must be durable before the record refers to it.
+  // The new store's directory entry must be durable before the file `store.current` refers to it.
   sync_directory(data_dir_);
   write_whole(data_dir_, record_name, encode_record(name, end));
   name_ = name;

@@ -21,8 +21,8 @@ namespace whitewater::runtime {
 
 class StoreSlots {
  public:
-  // Reads the record of the active store, and removes the directories of all other stores. Throws FatalError with the
-  // exit code `disk` or `newer_format`.
+  // Reads the file `store.current`, which names the active store's directory, and removes the directories of all other
+  // stores. Throws FatalError with the exit code `disk` or `newer_format`.
   explicit StoreSlots(std::string data_dir);
 
   [[nodiscard]] std::string active() const;
@@ -30,8 +30,8 @@ class StoreSlots {
   // recorded.
   [[nodiscard]] std::optional<core::TermRun> installed() const { return installed_; }
 
-  // Returns a message to log if the record of the active store was lost or damaged but the store was still found.
-  // Otherwise returns an empty string.
+  // Returns a message to log if `store.current`, the file that names the store's directory, was lost or damaged but the
+  // store was still found. Otherwise returns an empty string.
   [[nodiscard]] const std::string& repaired() const { return repaired_; }
 
   // Returns an error message if it is unknown which directory holds the store, and otherwise an empty string. After
@@ -39,7 +39,8 @@ class StoreSlots {
   [[nodiscard]] const std::string& damage() const { return damage_; }
   // Returns true if any subdirectory of `data_dir` contains the files of a store.
   [[nodiscard]] static bool holds_store(const std::string& data_dir);
-  // Returns the name and expected content of the record file for the scrub, or an empty list if there is no record.
+  // Returns the name and expected content of the file `store.current`, so that the scrub can verify it. The list is
+  // empty if that file was never written.
   [[nodiscard]] std::vector<SmallFile> files() const;
 
   // Returns the path for a new store's directory, which does not exist yet.

@@ -18,8 +18,8 @@ class WaitingCalls {
  public:
   using Waiter = service::Waiter<Outcome>;
 
-  // `abandoned` collects the tickets whose waiters are destroyed before the outcome arrives. It may be null, and
-  // otherwise must outlive this object.
+  // If a caller stops waiting before its request has a result, the request's ticket (its sequence number) is appended
+  // to `abandoned`. The pointer may be null, and otherwise must outlive this object.
   explicit WaitingCalls(std::vector<replica::Ticket>* abandoned = nullptr) : abandoned_(abandoned) {}
   ~WaitingCalls() {
     for (Waiter* waiter : places_) {
@@ -59,8 +59,10 @@ class WaitingCalls {
 
  private:
   std::vector<replica::Ticket>* abandoned_;
-  replica::Ticket first_ = 0;   // The ticket of the first slot in `places_`.
-  std::deque<Waiter*> places_;  // One slot per ticket. This is a deque because waiters keep pointers to their slots.
+  replica::Ticket first_ = 0;  // The sequence number of the request that `places_.front()` belongs to.
+  // The callers that wait for a result, indexed by their request's sequence number minus `first_`. This is a deque
+  // because each caller keeps a pointer to its element.
+  std::deque<Waiter*> places_;
 };
 
 }  // namespace whitewater::runtime
