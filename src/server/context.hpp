@@ -39,7 +39,8 @@ struct Condition {
   bool is_leaving = false;   // True if this member is being removed from its cluster, or has been removed.
   struct Removed {
     std::string how;
-    // True if the removal happened while the member ran in the current pod, so that this pod must not rejoin.
+    // True if this member was removed from the cluster while it ran in the current Kubernetes pod. In that case the pod
+    // must not rejoin as a new member.
     bool is_of_this_pod;
   };
   std::optional<Removed> removed;  // Set once this member has been removed from its cluster.

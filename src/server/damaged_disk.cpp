@@ -100,8 +100,8 @@ bool try_log(Disk& disk, core::Index keep_from, const options::Options& options,
   }
 }
 
-// Returns true if this member is the only member of its cluster. A damaged member's configuration may be lost or
-// outdated, so the members in its state files (`notes`) are counted too.
+// Returns true if this member is the only member of its cluster. On a damaged disk, the Raft configuration may be lost
+// or outdated. So this also counts the members whose acknowledged log positions are saved in the data directory.
 bool is_alone(const Disk& disk, const options::Options& options) {
   core::Configuration configuration = disk.damaged_log ? disk.damaged_log->salvage.survey().configuration
                                                        : configuration_in(disk.store->configuration());
@@ -151,8 +151,9 @@ void open_log(Disk& disk, const options::Options& options, const kv::RocksdbOpti
   const log::DataDir& directory = disk.identity->directory();
   if (!directory.identity_damage().empty())
     return do_without_log(disk, directory.identity_damage(), base::ExitCode::corrupt);
-  // Even if the store is lost, do not load every log entry, because the entries may be many times larger than the
-  // memory.
+  // Choose `keep_from`, the first log entry to load into memory. That is normally the first entry that the store has
+  // not applied. If the store is lost, that would load the whole log, which may not fit, so start after this member's
+  // last saved log position instead.
   const core::EntryId noted = repair::own_note(disk.identity->node(), disk.notes->acknowledged());
   const bool may_lack_store = disk.damaged_store || (disk.stored.is_zero() && disk.slots->installed());
   const core::Index keep_from = (may_lack_store ? std::max(noted.index, disk.stored) : disk.stored).next();
@@ -192,8 +193,8 @@ void mend_or_refuse(Disk& disk, Parting parting, const options::Options& options
     const bool is_whole = log.has_value();
     if (!log && parting.is_forced) log = disk.damaged_log->salvage.rest();
     const auto no_room = log ? take_new_log(disk, *log, options, store_options, sink) : std::nullopt;
-    // If the volume has no room for the new log, only a member that stays in a cluster with other members can postpone
-    // the repair. Any other member exits.
+    // The volume may have no room to rewrite the damaged log. A member with peers can start anyway and repair its log
+    // later. A member that is alone, or is about to form its own cluster, has no peer to rely on and must exit.
     if (no_room && (parting.is_forced || parting.is_copy || is_alone(disk, options))) throw base::FatalError(*no_room);
     if (is_whole && !no_room) disk.findings.push_back({repair::Part::log, sentence, true});
   }

@@ -18,8 +18,8 @@ void open_store(Disk& disk, kv::RocksdbOptions store_options, base::LogSink& sin
 void open_log(Disk& disk, const options::Options& options, const kv::RocksdbOptions& store_options,
               base::LogSink& sink);
 
-// Says whether the member is about to leave its cluster and form a new one, either by force-new-cluster or because its
-// disk is a copy. The other members will not repair such a member.
+// Says whether the member is about to leave its cluster and form a new one. That happens on force-new-cluster, or when
+// it starts on a copy of another cluster's disk. Such a member cannot be repaired from its former peers.
 struct Parting {
   bool is_forced = false;
   bool is_copy = false;

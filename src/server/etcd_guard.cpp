@@ -54,10 +54,11 @@ std::string obstacle_to_putting_away(const std::string& data_dir) {
          folder;
 }
 
-// Replaces etcd's folder with the guard file in three steps:
-// 1. Write the guard file under the name `member.imported`.
+// Replaces etcd's folder `member` with a regular file of that name, which keeps etcd from starting here:
+// 1. Write that file under the name `member.imported`.
 // 2. Atomically swap the names of the file and the folder, so that `member` exists at every moment.
-// 3. Write the marker file, which records that any folder named `member` found from now on is not the imported one.
+// 3. Create the file `without_etcd`. If a later start finds an etcd folder next to it, somebody has put that folder
+//    there since the import.
 void put_etcd_folder_away(const std::string& data_dir) {
   if (const std::string obstacle = obstacle_to_putting_away(data_dir); !obstacle.empty()) {
     throw base::FatalError(base::ExitCode::data_directory, obstacle);
@@ -66,8 +67,9 @@ void put_etcd_folder_away(const std::string& data_dir) {
   const std::string kept = data_dir + "/" + log::imported_folder_name;
   runtime::write_whole(data_dir, log::imported_folder_name, guard_text);
   if (::renameat2(AT_FDCWD, folder.c_str(), AT_FDCWD, kept.c_str(), RENAME_EXCHANGE) != 0) {
-    // Some file systems do not support RENAME_EXCHANGE, so rename in separate steps. A crash in between may leave no
-    // `member`, and the next start then creates it.
+    // Some file systems cannot swap two names atomically. Instead, delete the prepared file, rename etcd's folder, and
+    // write the file that blocks etcd in the folder's place. If a crash loses the last step, the next start writes that
+    // file.
     ::unlink(kept.c_str());
     if (::rename(folder.c_str(), kept.c_str()) != 0) {
       throw base::FatalError(base::ExitCode::disk, "cannot rename " + folder + ": " + std::strerror(errno));

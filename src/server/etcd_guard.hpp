@@ -13,8 +13,8 @@ namespace whitewater::server {
 // Returns the reason why put_etcd_folder_away() cannot succeed, together with the remedy. Returns an empty string if
 // nothing prevents it.
 [[nodiscard]] std::string obstacle_to_putting_away(const std::string& data_dir);
-// Renames etcd's folder `member` to `member.imported`, and puts the guard file in its place. It is safe to call again
-// after a crash. Throws FatalError on failure.
+// Renames etcd's folder `member` to `member.imported`, and puts a regular file in its place so that etcd cannot start
+// in `data_dir`. It is safe to call again after a crash. Throws FatalError on failure.
 void put_etcd_folder_away(const std::string& data_dir);
 // Creates the guard file `member` if it is missing. Call this at every start. A failure only logs a warning, because a
 // member must be able to start on a full volume.

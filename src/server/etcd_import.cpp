@@ -58,8 +58,8 @@ void import_etcd(const std::string& data_dir, base::LogSink& sink) {
     runtime::write_whole(data_dir, log::imported_name, backup::fingerprint_of_etcd_data(data_dir));
     target.finish();
   } catch (const base::FatalError&) {
-    // Remove the fingerprint too. `target` deletes the unfinished store, and a fingerprint without a store would look
-    // as if Whitewater's data had been lost.
+    // The import has failed, and the destructor of `target` deletes the unfinished store. Remove the file `imported`
+    // too, because without a store it would look as if a completed import had lost its data.
     runtime::remove_whole(data_dir, log::imported_name);
     throw;
   }
@@ -90,8 +90,8 @@ void finish_import(const std::string& data_dir, base::LogSink& sink) {
     put_away_and_tell(data_dir, sink);
   } catch (const base::FatalError& error) {
     if (!log::has_been_member(data_dir)) throw;
-    // Only warn, because this member has already served with etcd's folder in place, and it must be able to start on a
-    // full volume.
+    // An earlier version imported this data and left etcd's folder in place, and the member has run like that since.
+    // Failing to rename the folder now, for example on a full volume, makes nothing worse, so only warn.
     sink.warn("server", data_dir + "/member is stale, and an etcd that is started here would serve it: " +
                             error.what() + ". Move that folder away, and restart this member");
   }

@@ -81,8 +81,9 @@ void begin_return(const Disk& disk, const std::string& archive, base::LogSink& s
   runtime::plan_return(data_dir_of(disk), archive);
 }
 
-// Continues a force-new-cluster after the archived data of a removed member has been moved back into the data
-// directory. Does nothing if no such move is in progress.
+// A removed member that rejoins archives its old data, and force-new-cluster can move that archive back into the data
+// directory. If that has just happened, this function starts forming the new cluster from that data, or reports that it
+// is unusable. Otherwise it does nothing.
 void follow_return(const Disk& disk) {
   if (!runtime::is_returning(data_dir_of(disk))) return;
   if (disk.damaged_store || !holds_a_cluster(disk)) {
@@ -140,8 +141,8 @@ net::Awaitable<void> ask_for_leader(Peering* peering, base::HostPort address, st
   self.cluster_id = identity.cluster();
   self.state = identity.bootstrap().state;
   self.token = peering->context.options.bootstrap_token;
-  // A removed member reports a non-zero commit index, because the leader would otherwise mistake it for a new member
-  // that wants to join.
+  // A leader treats a process with commit index 0 as a new member that wants to join. A removed member reports 1, so
+  // that it is not added again.
   self.commit = base::Index(is_removed(peering->disk) ? 1 : 0);
   self.advertise = peering->advertise;
   const auto payload = co_await peering->peer_calls.exchange(
@@ -180,8 +181,9 @@ bool holds_data(const Peering& peering) {
   return peering.disk.damaged_log || (is_removed(peering.disk) && holds_entries(peering.disk));
 }
 
-// If this member has no data, returns the folder with a removed member's archived data, from which the new cluster is
-// formed. Returns an empty string if there is no such folder or this member's own data is used.
+// Returns the folder from which force-new-cluster should take its data if this member is empty. That is the folder in
+// which the data directory's previous member was archived after its removal. Returns an empty string if this member has
+// data of its own, or if there is no such folder.
 std::string archive_to_force(const Peering& peering) {
   const bool is_empty = peering.member ? !holds_data(peering) : !holds_entries(peering.disk);
   return is_empty ? runtime::archive_of_removed(data_dir_of(peering.disk)) : "";

@@ -23,8 +23,9 @@ struct Peering;
 // Returns true if force_new_cluster is set on an empty member that has the archived data of its removed predecessor.
 // The member then continues with that data, and the caller must open the disk again. Call this while opening the disk.
 [[nodiscard]] bool maybe_return_to_removed(const Disk& disk, const options::Options& options, base::LogSink& sink);
-// Returns true if the member is to become a new cluster. If its store is intact, that decision is on disk when the
-// function returns. Call this while opening a damaged disk.
+// Returns true if force-new-cluster is to turn this member into a single-member cluster. Call this at startup if the
+// log or the store is damaged. Unless the store is the damaged part, the decision is also saved on disk before the
+// function returns.
 [[nodiscard]] bool is_to_be_forced(Disk& disk, const options::Options& options, base::LogSink& sink);
 // Returns the new ids of the member and its cluster, if a force-new-cluster was requested and is not complete yet. Call
 // this while opening the disk.

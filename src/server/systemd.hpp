@@ -49,9 +49,11 @@ class ServiceReports {
   std::string status_;
 };
 
-// The exit code (EX_TEMPFAIL) that replaces ExitCode::superseded when a restart solves the problem, as for a removed
-// member that will rejoin. A systemd unit must not restart after ExitCode::superseded, because a member that a newer
-// run has superseded would then supersede that run in turn.
+// The exit code (EX_TEMPFAIL) of a removed member that will rejoin when systemd restarts it.
+//
+// A removed member normally exits with ExitCode::superseded, for which the unit disables restarts. That code also means
+// that another process has taken over this member's identity, and restarting would make the two displace each other
+// forever.
 inline constexpr int exit_code_start_again = 75;
 
 }  // namespace whitewater::server

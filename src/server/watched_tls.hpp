@@ -36,16 +36,18 @@ class WatchedTls {
   // until it is cancelled.
   net::Awaitable<void> run();
   [[nodiscard]] const net::SharedContext& context() const { return in_force_.context; }
-  // Sets a callback that is called after each periodic check of the files.
+  // Sets a callback that is called after each periodic check of the TLS certificate and key files for changes.
   void on_look_call(std::function<void(bool has_new_context)> call) { on_look_ = std::move(call); }
   [[nodiscard]] status::DoctorInput::Certificate state() const {
     return {in_force_.expires_unix_s, problem_, in_force_.warning};
   }
 
  private:
-  // Reads the files, and parses them into `found_` if they have changed. Runs on the worker, while run() waits for it.
+  // Reads the TLS files, and parses them into `found_` if they have changed. Runs on the worker thread, while run()
+  // waits for it.
   void read();
-  // Puts the context that read() has built into effect, if it is usable. Returns false if the files have not changed.
+  // Switches to the TLS context that read() has built from changed certificate files, unless that context is unusable.
+  // Returns true if the files had changed.
   bool take_found();
   void log_change();
 

@@ -24,8 +24,8 @@ constexpr base::Duration last_answer_time = base::milliseconds(250);
 // machine may be busy.
 constexpr base::Duration first_request_time = base::seconds(2);
 constexpr base::Duration overload_look_interval = base::milliseconds(200);
-// The member reports overload only after its memory has been exhausted for this long. Stalled clients are disconnected
-// sooner, so only a shortage that the member cannot resolve makes it unready.
+// The member becomes unready only after its memory for clients has been exhausted for this long. That leaves it time to
+// free memory by disconnecting stalled clients, so a shortage that it can resolve itself is not reported.
 constexpr base::Duration overload_time_min = base::seconds(3);
 constexpr base::Duration eviction_report_time = base::seconds(600);
 
@@ -49,8 +49,8 @@ bool is_probe(std::string_view method, std::string_view target) {
                           status::DoorPage, status::TopPage, status::StandbyPage>(status::route(method, target, {}));
 }
 
-// Returns true for the methods that an operator calls, with `whitewater` or etcdctl, when following the runbooks for a
-// full member.
+// Returns true for the methods that an operator calls, with `whitewater` or etcdctl, to recover a member that is
+// overloaded or out of space. They are served even beyond the limit on client connections.
 bool is_curing_method(std::string_view name) {
   static constexpr std::array<std::string_view, 8> names{
       "/etcdserverpb.KV/DeleteRange",     "/etcdserverpb.KV/Compact",        "/etcdserverpb.Lease/LeaseRevoke",
@@ -89,8 +89,8 @@ Frontend::Frontend(Context& context, base::NodeId node, service::Services& servi
                                               net::ListenerHandlers{members, &servers_.http, &servers_.http2},
                                               context.sink, listener_options());
   etcd_port_ = report_listener(*listener_, context.sink);
-  // With separate ports, suppress the `doctor` finding about etcd's port, because it would advise sending etcd's
-  // clients to the peer address.
+  // `whitewater doctor` normally reports when etcd's client port 2379 is not open. Suppress that if clients and peers
+  // use separate ports, because its advice would send clients to the peer address.
   if (context.options.separate_ports) etcd_port_.reason.clear();
   local_door_ = std::make_unique<net::LocalDoor>(context.executor, node, servers_.http, context.sink);
   make_threads(services);
@@ -148,8 +148,8 @@ net::HttpServerCounters Frontend::traffic() const {
   return sum;
 }
 
-// Returns the number of connections that were passed to the network threads. It includes those that have left the
-// listener but not reached a server yet, which no other counter covers.
+// Returns the number of open client connections on the network threads. Unlike the counters of the threads' HTTP
+// servers, it includes connections that are still being handed over to a thread.
 std::size_t Frontend::connections_of_threads() const {
   std::size_t sum = 0;
   for (const auto& thread : threads_) sum += thread->connections();
@@ -187,9 +187,11 @@ void Frontend::start() {
   if (client_tls_) context_.tasks.spawn(client_tls_->run());
 }
 
-// Holds back new HTTP/2 connections while this member cannot serve clients. etcd's Go client sends a share of its calls
-// to every member that has completed the connection handshake, even if those calls fail. A member that has caught up
-// once keeps serving without a leader, as etcd does, because its store can still answer serializable reads.
+// Delays the handshake of new HTTP/2 connections while this member cannot serve clients. Otherwise etcd's Go client
+// would send it a share of its calls, even though they fail.
+//
+// Losing the leader does not trigger this once the member has caught up. As in etcd, its store can then still answer
+// serializable reads.
 net::Awaitable<void> Frontend::keep_channels_away() {
   using net::Hold;
   for (Hold hold = Hold::all;;
@@ -199,8 +201,8 @@ net::Awaitable<void> Frontend::keep_channels_away() {
     Hold wanted = services_.answers_only_operators() ? Hold::all_but_questions : Hold::all;
     if (services_.guard().serves_clients()) wanted = Hold::none;
     if (wanted == hold) continue;
-    // Clients that are already connected are told to reconnect, so that their new connections are held back like all
-    // others.
+    // When this member stops serving, tell its connected clients to reconnect. Their new connections to it then stall
+    // in the handshake, so they send their calls to other members.
     const bool sends_away = hold == Hold::none && has_ended_streams && !is_draining_;
     if (wanted == Hold::none) context_.reconnects.end_all(net::now());
     hold = wanted;

@@ -1,7 +1,8 @@
 // NetworkThread is a thread with its own reactor that serves client connections. It handles TLS, HTTP and message
-// encoding, and reads the values of long ranges. It passes the calls to the replica's thread in batches. It plays no
-// part in Raft, because the connections between members stay on the replica's thread. The Frontend owns this object,
-// and calls it on the replica's thread.
+// encoding, and reads the values for large Range responses from the store. Decoded requests go to the replica's thread
+// in batches. Connections between members stay on the replica's thread, so this thread plays no part in Raft.
+//
+// The Frontend owns the object, and uses its public methods on the replica's thread.
 #pragma once
 
 #include <exception>

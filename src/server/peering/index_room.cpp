@@ -23,8 +23,9 @@ net::Awaitable<void> IndexRoom::divide() {
   Context& context = peering_.context;
   runtime::ReplicaLoop& replica = peering_.member->replica;
   while (true) {
-    // modest_bytes() iterates over all connections, so call it only if they need more than the minimum pool. Below that
-    // size its result makes no difference.
+    // Client connections borrow memory from the key index only if they need more than their guaranteed
+    // `pool_bytes_min`. Otherwise skip modest_bytes(), which iterates over all connections and only serves to size that
+    // loan.
     const bool may_need_loan =
         options::pool_for_connections(context.budget, context.clients.held_bytes()) > context.budget.pool_bytes_min;
     division_ = options::divide_memory(context.budget, division_, replica.store().index_bytes(),

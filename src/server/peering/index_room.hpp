@@ -1,7 +1,9 @@
-// IndexRoom divides the memory between the key index and the pool for client connections as both grow. If the index is
-// full because connections hold part of its budget, IndexRoom asks the other members to refuse writes too. This member
-// has to apply whatever they accept, and could make room only by closing connections. Parts owns this object, and it
-// runs on the replica's thread.
+// IndexRoom divides the memory between the key index and the pool for client connections as both grow. Parts owns this
+// object, and it runs on the replica's thread.
+//
+// Connections can borrow from the index's budget, so one member's index can be full while the others still have room.
+// That member must still apply every write that the others accept, and could make room only by closing connections. So
+// it asks them to refuse writes too.
 #pragma once
 
 #include <string>
@@ -17,8 +19,9 @@ class IndexRoom {
   // `peering` must outlive this object.
   explicit IndexRoom(Peering& peering);
 
-  // divide() periodically recomputes the memory division, and tell_others() notifies the other members while the index
-  // is full. Both tasks need a replica, and run until they are cancelled.
+  // divide() periodically redistributes memory between the key index and the client connections. tell_others() asks the
+  // other members to refuse writes while connections leave the index no room to grow. Both tasks need a replica, and
+  // run until they are cancelled.
   net::Awaitable<void> divide();
   net::Awaitable<void> tell_others();
   // Handles rpc::index_full, by which another member reports that its key index is full.

@@ -23,9 +23,9 @@ constexpr base::Duration ask_replicas_max = base::seconds(10);
 constexpr base::Duration watch_replicas_interval = base::seconds(30);
 constexpr base::Duration rivals_wait_max = base::seconds(3);
 constexpr base::Duration rivals_poll_interval = base::milliseconds(5);
-// The recorded bootstrap time is in whole seconds, and may be up to two seconds early. A restored cluster whose
-// revision is derived from that time waits this long before it serves, so that any cluster restored after it gets a
-// later time.
+// A restored cluster may derive its starting revision from its bootstrap time. That time is counted in whole seconds,
+// and rounding can make it up to two seconds too early. The cluster waits this long before it serves, so that any later
+// restore gets a later time and so a higher revision.
 constexpr base::Duration founding_time_precision = base::seconds(2);
 
 // Reads the replica count of this member's StatefulSet, which is the number of initial members, if the service account
@@ -86,8 +86,9 @@ core::NodeStart node_start(Peering& peering) {
                              base::milliseconds(peering.context.options.election_timeout_ms), peering.context.rng);
 }
 
-// Bootstraps the cluster from a restored store. The store takes the place of the first log entry, and receives that
-// entry's configuration. Returns true if the store's revision was derived from the bootstrap time.
+// Bootstraps the cluster from a store that was restored from a backup. The initial configuration in `founding_entry` is
+// written directly into that store, instead of into the Raft log. Returns true if the store's revision was also raised,
+// to a value computed from the current bootstrap's timestamp.
 bool found_with_restored_store(Disk& disk, const std::optional<core::Entry>& founding_entry) {
   const auto founders = founding::decode_founder_set(disk.identity->bootstrap().founders);
   if (!founding_entry || !founders->token.ends_with(disk.origin)) {
@@ -130,8 +131,9 @@ net::Awaitable<void> find_cluster(Peering* peering) {
   co_await begin_log_behind_snapshot(peering->context.executor, &disk);
 }
 
-// Lets the only member of a cluster look briefly for another cluster before it serves clients. Such a member elects
-// itself at once, but it may be a test instance that has since been given the options of a real cluster.
+// Makes the only member of a cluster ask its configured peers briefly whether they belong to another cluster. It may be
+// a former test instance that has since been given the peers of a real cluster. Without this check it would elect
+// itself at once, and serve that cluster's clients from the wrong data.
 net::Awaitable<void> look_for_rivals(Peering* peering, std::vector<core::Member> members) {
   const Disk& disk = peering->disk;
   if (members.size() != 1 || members.front().id != peering->node() || disk.damaged_store) co_return;

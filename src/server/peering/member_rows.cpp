@@ -23,7 +23,8 @@ net::Awaitable<void> ask_replicas(Peering* peering, KeptBetweenQuestions* kept,
   kept->replicas_asked_at = net::now();
 }
 
-// Requests a member's row over `client` and stores it in `row`. On failure it sets `row->reason` and returns false.
+// Requests another member's status over `client`, and stores it in `row` for the table of members. On failure it sets
+// `row->reason` and returns false.
 net::Awaitable<bool> ask_by(net::HttpClient* client, bool wants_stats, status::MemberRow* row) {
   net::HttpCall question;
   question.method = "GET";
@@ -101,7 +102,8 @@ void add_standing(const Peering& peering, const std::vector<status::MemberRow>& 
     row.is_scaled_in = ordinal && is_sibling && !replicas->has_place(*ordinal);
   }
   if (row.role != status::MemberRole::unreachable) return;
-  // A member that is too slow to answer the request for its row may still be sending its periodic health reports.
+  // A member that is too slow to answer the status request may still send its periodic health reports, so take its
+  // symptom from those.
   row.symptom = peering.member->replica.fsm().sickness().symptom_of(base::NodeId(row.id));
   if (!row.votes) row.without_vote_since = peering.member->membership.history().without_vote_since(row.id);
   for (const status::MemberRow& other : rows) {

@@ -12,8 +12,8 @@
 
 namespace whitewater::server {
 
-// With manual_membership, restores this member's previous peer address into `options` unless they specify one, as etcd
-// does. Call this while `disk` still owns its store.
+// With manual_membership, sets `options.advertise` to the peer address of this member's previous run, as etcd does. An
+// address that is already set is kept. This reads `disk.store`, so call it before the store is moved into the replica.
 void recall_advertised_address(const Disk& disk, options::Options& options);
 // Gives `peers` the addresses that the other members last published in their attributes. The Raft configuration keeps
 // the address at which a member was added, so without discovery only the attributes show that it has moved.

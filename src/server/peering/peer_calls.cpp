@@ -66,9 +66,9 @@ net::LocalIdentity PeerCalls::identity() const {
 }
 
 void PeerCalls::on_hello(const net::PeerInfo& peer) {
-  // The connecting peer may have restarted from an older copy of its disk, so what it acknowledged before no longer
-  // counts. Acknowledgements arrive on the Raft channel, so all those after a new connection on that channel come from
-  // the new process.
+  // The connecting peer may have restarted from an older copy of its disk, so forget which entries it has acknowledged.
+  // Doing so for each new Raft connection is enough, because a restarted peer must open one before it can acknowledge
+  // anything.
   const bool may_be_new_run = !peer.takes_part || peer.channel == net::Channel::raft;
   if (peering_.member && may_be_new_run && peer.cluster == peering_.disk.identity->cluster()) {
     peering_.member->replica.on_peer_connected(peer.node);
@@ -119,8 +119,8 @@ core::Testimony PeerCalls::testimony_for(base::NodeId peer) { return server::tes
 net::Awaitable<base::Result<std::string>> PeerCalls::exchange(base::HostPort address, std::string payload) {
   auto endpoints = co_await peering_.search->source().resolve(address.host, address.port);
   if (!endpoints) co_return endpoints.error();
-  // rpc::hello works for every bootstrap request, because these request kinds differ only in their number, which is
-  // already in the payload.
+  // `payload` may be any bootstrap request, and already begins with its own type number. All bootstrap RPCs have the
+  // same timeout and protocol version, so rpc::hello can stand for each of them here.
   co_return co_await peering_.rpc.call_at(rpc::hello, std::move(*endpoints), {}, std::move(payload));
 }
 

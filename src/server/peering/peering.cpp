@@ -135,8 +135,9 @@ Peering::~Peering() = default;
 founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision) {
   founding::ClusterView view;
   view.holds_entries = holds_entries;
-  // A member that has just started does not know its commit index yet, but entry 1 is always committed. A commit index
-  // above 0 shows the other members that this member is not waiting to be added.
+  // A member that has just started does not know its commit index yet, and 0 would make the others take it for a new
+  // member that waits to be added. It can safely report 1, because the first entry is written at bootstrap and counts
+  // as committed.
   view.commit = base::Index(holds_entries ? 1 : 0);
   view.has_data = revision > 1;  // an empty store is at revision 1
   view.revision = static_cast<std::uint64_t>(revision);

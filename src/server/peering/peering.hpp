@@ -56,10 +56,12 @@ struct Peering {
   // The startup exchange in which the other members report what they know about this member. It is null before and
   // after that exchange.
   std::unique_ptr<cluster::Introduction> introduction;
-  // The lineage of this member's log (the identity of its history), which it reports to peers until the replica exists.
+  // The summary of the terms in this member's log, as read at startup. Handshakes carry this copy until the Raft node
+  // has been created and can supply the current one.
   core::Lineage lineage_at_start;
   runtime::SnapshotCounters snapshot_counters;
-  // The replica and its companions. The pointer is null until this process belongs to a cluster.
+  // The replica, and the components that need it, such as snapshot sending and membership changes. The pointer is null
+  // until this process belongs to a cluster.
   std::unique_ptr<RunningMember> member;
   std::unique_ptr<runtime::StoreExchange> exchange;
   std::unique_ptr<runtime::SnapshotInstaller> snapshot_installer;

@@ -34,8 +34,8 @@ class LoneDamage {
   }
 
   [[nodiscard]] const std::string& sentence() const { return sentence_; }
-  // Returns true while a scrub pass is in progress whose result must be awaited before the damage is reported as
-  // permanent.
+  // Returns true while the scrub is rereading the store to find out whether a disk error was transient. Until that
+  // ends, the store is not reported as permanently damaged.
   [[nodiscard]] bool is_in_doubt() const { return is_in_doubt_; }
 
  private:

@@ -22,9 +22,11 @@ namespace whitewater::server {
           note.is_running ? std::optional(note.done_bytes) : std::nullopt};
 }
 
-// Returns the state of `pass` to save on disk, with `major` and `minor` as the position at which to resume. The end
-// time saved in `before` is kept if the new one is within a minute of it. Otherwise rounding and frequent passes would
-// keep changing the saved state, and an idle disk would not stay idle.
+// Returns the progress of a scrub or a store comparison in the form that is saved on disk. `major` and `minor` encode
+// the position at which it resumes after a restart, and `before` is what was saved last.
+//
+// The saved time of the last completed run changes only in steps of at least a minute. Otherwise rounding and frequent
+// runs would keep rewriting the file, and an idle disk would not stay idle.
 [[nodiscard]] inline runtime::PassNote note_of(const repair::Pass& pass, const runtime::PassNote& before,
                                                std::uint64_t major, std::uint64_t minor) {
   constexpr std::int64_t precision_seconds = 60;

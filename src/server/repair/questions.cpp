@@ -50,8 +50,9 @@ net::Awaitable<rpc::Answer> Questions::call(base::NodeId member, std::string req
 }
 
 net::Awaitable<base::Result<repair::Answer>> Questions::ask_other(repair::Ask ask) {
-  // While some member is known to run an earlier version, send an empty request first. For a member without a Raft
-  // connection, only the handshake of that request reveals that it has been upgraded.
+  // Repair requests are not sent while any member runs a version that does not support them. An empty request is
+  // harmless, and its handshake shows whether this member has been upgraded. Without a Raft connection to it, there is
+  // no other way to find out.
   if (!earlier_.empty()) (void)co_await call(ask.member, {});
   if (!earlier_.empty()) co_return base::Errc::unsupported_version;
   co_return co_await call(ask.member, repair::encode(ask.question)) & repair::decode_answer;
@@ -75,8 +76,9 @@ net::Awaitable<std::map<base::NodeId, repair::Survey>> Questions::survey(SurveyQ
                                                                          core::Configuration linked) {
   std::vector<repair::Ask> asks;
   for (const auto& [member, name] : members_) {
-    // The Raft connection to a member already reveals its version, so such a member needs no request just to detect an
-    // upgrade. Skip it while its connection is down, or while any member runs an earlier version.
+    // Skip a member of the configuration `linked` if asking it would fail: while its Raft connection is down, or while
+    // any member runs a version without repairs. Always ask the other members. They have no Raft connection, so only a
+    // request can reveal that they have been upgraded.
     const bool is_worth_it = earlier_.empty() && network_.directory.protocol_of(member) != 0;
     if (!linked.contains(member) || is_worth_it) asks.push_back({member, question_for(member)});
   }

@@ -147,15 +147,16 @@ repair::Standing Repairs::lone_standing() const {
 // In a single-member cluster, scrubs a damaged store again, and clears the damage if all data reads back intact. Throws
 // DiskChanged if the store has stopped accepting writes by then, because only reopening it enables them again.
 void Repairs::look_at_lone_damage() {
-  // If the replica treats the store as damaged, other members have joined, and the normal repair from peers takes over.
+  // The replica keeps using a damaged store as long as it is the cluster's only copy. So if it has now given the store
+  // up, other members have joined, and the normal repair from peers takes over.
   if (replica().is_store_damaged()) lone_damage_.reset();
   if (!lone_damage_) return;
   const repair::PassReport pass = scrub_->pass().report(net::now());
   const LoneDamage::Step step = lone_damage_->next(net::now(), pass);
   if (step == LoneDamage::Step::read_again) scrub_->hurry();
   if (step != LoneDamage::Step::refuted) return;
-  // A clean scrub proves only that the checksums are correct. It does not refute the finding of a missing or invalid
-  // record.
+  // A clean scrub proves only that the files match their checksums. If the damage was a missing or invalid record, the
+  // store still counts as damaged.
   if (const auto failure = replica().store().failure(); failure && failure->is_damage && !failure->is_of_files) {
     return lone_damage_->on_found(pass.number);
   }
@@ -171,8 +172,8 @@ void Repairs::look_at_lone_damage() {
   throw DiskChanged{};
 }
 
-// Records in the damage report when damage to a log segment is found or repaired. The log recreates a damaged segment
-// by itself, once the replica has released it.
+// Updates this member's damage report if a log segment has been found damaged or has been repaired. The log recreates a
+// damaged segment by itself, once its entries are no longer needed.
 void Repairs::look_at_log() {
   const log::LogStats stats = disk_.log->stats();
   if (std::exchange(log_findings_, stats.damage_found) != stats.damage_found && !std::exchange(is_log_damaged_, true)) {
@@ -207,8 +208,9 @@ void Repairs::on_scrub_finding(repair::Part part, const std::string& sentence) {
   book_.on_found(part, sentence);
 }
 
-// Periodically saves the positions of the scrub and the comparison. The write runs on the scrub's thread, so that a stalled disk cannot
-// block the reactor. It needs no lock, because no other code accesses the saved positions while this loop runs.
+// Periodically saves how far the scrub and the comparison with other members' stores have got, so that both can resume
+// after a restart. The write runs on the scrub's thread, so that a stalled disk cannot block the reactor. It needs no
+// lock, because no other code accesses the saved progress while this loop runs.
 net::Awaitable<void> Repairs::note_loop() {
   while (true) {
     co_await net::sleep_for(note_passes_interval);

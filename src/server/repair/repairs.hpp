@@ -84,8 +84,9 @@ class Repairs final : public runtime::StoreProof {
   std::uint64_t log_findings_ = 0;
   bool is_log_damaged_ = false;
   std::optional<LoneDamage> lone_damage_;
-  // True if a new scrub has refuted `lone_damage_`, but the store must be reopened and the daily limit of repairs
-  // forbids doing that automatically.
+  // True if an operator must restart this single-member cluster. Its store stopped accepting writes after a disk error
+  // that turned out to be transient. Only reopening the store enables writes again, and the daily limit on automatic
+  // repairs forbids that.
   bool needs_restart_ = false;
   // While this member is replacing a member with a damaged log, the description of that damage. Otherwise it is empty.
   std::string old_member_damage_;

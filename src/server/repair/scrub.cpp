@@ -153,14 +153,15 @@ net::Awaitable<std::uint64_t> Scrub::check_table() {
     next_file_ = records_place;
     co_return 0;
   }
-  // After a process restart, the interrupted table is read again from its beginning. The first table of a resumed pass
-  // is therefore read in one step, because frequent restarts could otherwise keep the scrub from ever finishing it.
+  // The scrub saves no position within a table file, so after a restart it reads the interrupted file from its
+  // beginning. Read that file in one go, without the rate limit. Otherwise frequent restarts could keep the scrub from
+  // ever finishing it.
   const bool is_first = pass_.is_resumed() && !std::exchange(has_read_a_table_, true);
   const std::uint64_t budget = is_first || pass_.is_hurried() ? UINT64_MAX : step_bytes;
   const std::shared_ptr<kv::TableCheck> check = table_check_;
   const kv::TableCheck::Step step = co_await thread_.run([check, budget] { return check->step(budget); });
   if (step.finding && replica_.store().has_table(check->table())) on_finding_(repair::Part::store, *step.finding);
-  // hurry() has started a new pass during the read, so the position must not be advanced.
+  // hurry() has restarted the scrub from the beginning during the read, so do not advance `next_file_`.
   if (check != table_check_) co_return 0;
   if (step.is_done) {
     ++next_file_;

@@ -43,15 +43,16 @@ class Scrub {
  private:
   enum class Stage : std::uint8_t { small_files, log, tables };
   static constexpr std::uint64_t stage_count = 3;
-  // The value of `next_file_` while the pass checks the store's records, which it does after all table files. It is
-  // higher than any table number, so an earlier version that resumes from this saved position finds no table left and
-  // ends its pass.
+  // The value of `next_file_` in the scrub's last phase, which checks the store's records after all table files. Older
+  // releases lack that phase but may resume from the saved value. It is higher than any table number, so they find no
+  // table left and finish normally.
   static constexpr std::uint64_t records_place = 1ULL << 56;
 
   [[nodiscard]] std::uint64_t total_bytes() const;
   void start_over();
   [[nodiscard]] bool begin_next_table();
-  // Each of the next four functions performs one step of the pass, and returns the number of bytes that it has read.
+  // Each of the next four functions checks one more piece of the data on disk, and returns the number of bytes that it
+  // has read.
   net::Awaitable<std::uint64_t> step();
   net::Awaitable<std::uint64_t> check_log();
   net::Awaitable<std::uint64_t> check_table();
@@ -68,13 +69,14 @@ class Scrub {
   OnFinding on_finding_;
   repair::Pass pass_;
   Stage stage_ = Stage::small_files;
-  // The lowest log segment slot or table file number that the current stage has not finished reading.
+  // The file that the scrub is reading or will read next. It is the number of a log segment file or of a table file,
+  // depending on `stage_`.
   std::uint64_t next_file_ = 0;
   // The highest table file number that this pass reads. Newer tables wait for the next pass, because otherwise a pass
   // over a busy store would never end.
   std::uint64_t last_table_ = 0;
-  // Identifies the log segment that is being read. It detects that the segment's slot has been reused since, even by
-  // another log.
+  // Identifies the content of the log segment file that `segment_offset_` refers to. Segment files are reused, so if
+  // the tag differs at the next read, the scrub starts that file from its beginning.
   std::uint32_t segment_tag_ = 0;
   std::uint32_t segment_offset_ = 0;
   std::shared_ptr<kv::TableCheck> table_check_;

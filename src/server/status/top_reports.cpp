@@ -15,8 +15,8 @@ namespace {
 constexpr base::Duration usage_timeout = base::milliseconds(500);
 constexpr base::Duration report_poll_interval = base::milliseconds(10);
 constexpr base::Duration report_lifetime_min = base::seconds(1);
-// A report is cached for this many times as long as its scan of the keys took. Repeated requests therefore use at most
-// a tenth of the thread's time.
+// A report for `whitewater top` is cached for the duration of its key scan, multiplied by this factor. Repeated
+// requests therefore use at most a tenth of the thread's time.
 constexpr int report_lifetime_per_survey_time = 10;
 
 using Usages = std::vector<std::pair<std::string, status::MemberUsage>>;
@@ -115,7 +115,8 @@ net::Awaitable<std::optional<status::Top::Keys>> TopReports::survey(status::TopP
   // The store is looked up again for each use, because installing a snapshot may replace it while this coroutine is
   // suspended.
   const auto store = [this]() -> const kv::Store& { return host_.replica()->store(); };
-  // Growth can be measured only from a revision that is not compacted, because the earlier state of the keys is lost.
+  // The growth of each key prefix is measured against its size at an earlier revision. That revision must not be
+  // compacted, because compaction discards the old versions of the keys.
   const auto is_known = [&](const Moment& moment) {
     return moment.revision != 0 && moment.revision >= store().history_start();
   };
