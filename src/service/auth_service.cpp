@@ -37,8 +37,9 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::log_in_viewer(std::stri
   Guard::Refusal unconfirmed = api::to_status(api::Error::no_leader);
   if (host_.replica()->node().expects_leader()) unconfirmed = co_await host_.guard().wait_for_store();
   if (auto refused = host_.guard().refusal_of(calls::store)) co_return std::move(*refused);
-  // Without a leader, this member may still check a password against its possibly stale store. But it must not create
-  // the token key: that command also enables auth, which the cluster may have disabled in the meantime.
+  // Without a leader, this member may still check a password against its possibly stale store. But a restored store has
+  // no key for signing tokens, and log_in() would create one by proposing AuthEnable. That must not be based on stale
+  // data, because the cluster may have disabled auth in the meantime.
   if (unconfirmed && table().lacks_token_key()) co_return std::move(*unconfirmed);
   co_return co_await log_in(std::move(name), std::move(password), TokenUse::viewer, context);
 }
@@ -225,7 +226,8 @@ net::Awaitable<AuthService::Hash> AuthService::hash_of(Password password, AuthCh
     if (api::decode_base64(password.hashed, hash) && auth::is_password_hash(hash)) co_return hash;
     co_return api::Status{api::GrpcCode::invalid_argument, "etcdserver: hashedPassword is not a bcrypt hash in base64"};
   }
-  // As in etcd, changing the password to an empty one locks the user out, because no password hashes to "*".
+  // As in etcd, changing the password to an empty one locks the user out. "*" is not a valid bcrypt hash, so it matches
+  // no password.
   if (password.plain.empty() && kind == AuthChange::change_password) co_return std::string("*");
   if (!auth::is_usable_password(password.plain)) {
     co_return api::Status{api::GrpcCode::invalid_argument,

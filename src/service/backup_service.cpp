@@ -27,7 +27,8 @@ constexpr base::Duration persist_poll_interval = base::milliseconds(1);
 constexpr base::Duration stalled_save_limit = base::seconds(60);
 constexpr base::Duration damage_look_interval = base::milliseconds(100);
 constexpr std::size_t increment_bytes = 1UL << 20;
-// The upper bound for the age that a backup reports. It keeps `now - age` from overflowing.
+// A continuous backup reports how long ago its data was last verified. That age is capped at this value, so that `now -
+// age` cannot overflow.
 constexpr auto verified_age_max = std::chrono::years(10);
 // How long a revision stays protected from compaction after the continuous backup's last request. It is short because
 // `compact --physical` has to wait for it.

@@ -42,8 +42,8 @@ class BackupService {
   // Takes an encoded backup::Question from a continuous backup, and returns the encoded changes after its cursor. Fails
   // with out_of_range if the store cannot supply those changes without a gap.
   net::Awaitable<Increment> increment(std::string question, CallContext* context);
-  // Releases the revision that is held for the continuous backup once that backup has stopped sending requests, so that
-  // compaction can proceed. Call this periodically.
+  // Call this periodically. A continuous backup protects the revisions that it still needs from compaction. This
+  // function ends that protection if the backup has stopped sending requests.
   void keep_house();
 
   [[nodiscard]] const BackupCounters& counters() const { return counters_; }
@@ -60,7 +60,7 @@ class BackupService {
   Host& host_;
   std::optional<base::TokenBucket> bucket_;
   std::size_t saves_ = 0;
-  // Protects the revisions that the continuous backup will request next from compaction.
+  // Keeps compaction from removing the revisions that the continuous backup has not fetched yet.
   std::unique_ptr<kv::HeldRevisions::Hold> held_;
   base::Instant held_since_;
   // The time up to which the continuous backup is verified, on the monotonic clock.

@@ -14,14 +14,14 @@ class CommitProbe {
  public:
   static constexpr base::Duration interval = base::milliseconds(500);
 
-  // Returns an empty string if the latest trial commit succeeded, and otherwise etcd's error message. `replica` must
-  // outlive the call.
+  // Checks that the cluster can commit by proposing a write that changes nothing, or reuses the result of a recent
+  // check. Returns an empty string on success, and otherwise etcd's error message. `replica` must outlive the call.
   net::Awaitable<std::string> prove(ReplicaAccess* replica);
 
  private:
-  std::optional<base::Instant> ended_at_;  // The time at which the last trial commit ended.
-  // The error of the last trial commit, or an empty string after a success. It is nullopt while the commit is in
-  // progress, or if its caller cancelled it.
+  std::optional<base::Instant> ended_at_;  // The time at which the last no-op write of prove() ended.
+  // The error of the last no-op write of prove(), or an empty string if it was committed. It is nullopt while that
+  // write is in progress, or if it was cancelled.
   std::optional<std::string> error_;
   bool is_running_ = false;
 };

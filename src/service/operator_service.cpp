@@ -69,20 +69,21 @@ net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallC
 net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequest* request, Caller* caller) {
   if (std::holds_alternative<status::ClosureRequest>(request->page))
     co_return co_await host_.guard().admit(caller, administrator("Peers", Reach::cluster));
-  // The remaining endpoints describe this process, for example why it has not caught up, so they must work without a
-  // current store. A caller with the members' credentials can be verified without the store.
+  // A caller that presents the members' own credentials and no user token is verified without the store. That matters
+  // because the pages below diagnose this process, and must work while its store is missing or stale.
   const bool acts_as_member = is_member(*caller) && caller->token.empty();
-  // Starting a check puts load on every member, so it always goes through the Guard, which refuses it if the store may
-  // be too stale to know that auth is enabled. Reading the reports is less restricted: they reveal no more than
-  // `doctor` does, and must be available while this member is being repaired.
+  // Starting `whitewater check` puts load on every member, so it always needs the full administrator check. The
+  // shortcut below for disabled auth is not safe for it, because a stale store may not know that auth has been enabled.
+  // Reading the results may use that shortcut: they reveal no more than `doctor` does, and must be available during a
+  // repair.
   const auto* check = std::get_if<status::CheckRequest>(&request->page);
   if (check != nullptr && check->begins && !acts_as_member)
     co_return co_await host_.guard().admit(caller, administrator("Check"));
   if (acts_as_member || !knows_of_auth()) co_return std::nullopt;
   if (std::holds_alternative<status::DrainRequest>(request->page))
     co_return co_await host_.guard().admit(caller, administrator("Drain"));
-  // Members request each other's row of the member table. They have no credentials to present until the cluster is
-  // closed to plain-text peers, so until then this request needs no login.
+  // Members fetch each other's status through this request. While the cluster still accepts plaintext connections
+  // between members, they may have no credentials to present, so the request needs no login.
   const auto* table = std::get_if<status::MemberTablePage>(&request->page);
   const bool is_own_row = table != nullptr && table->is_own_row;
   if (is_own_row && view_.own_row().peer_tls != status::PeerTls::closed) co_return std::nullopt;
@@ -119,8 +120,9 @@ net::Awaitable<api::HttpAnswer> OperatorService::own_status(const PageRequest* r
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::set_peers_closed(bool closes, const Caller* caller) {
-  // Require the members' credentials, not just an administrator. With auth disabled every client is an administrator,
-  // and no client may turn off the protection that keeps it from posing as a member.
+  // This request sets whether the cluster accepts unauthenticated plaintext connections from members, so it requires
+  // the members' own credentials. Administrator rights are not enough: with auth disabled every client has them, and
+  // could allow plaintext and then pose as a member.
   if (!is_member(*caller)) {
     const api::Status refusal{
         api::GrpcCode::permission_denied,
@@ -139,8 +141,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::member_table(status::MemberTabl
   std::vector<status::MemberRow> rows;
   if (page.is_own_row) {
     rows.push_back(view_.own_row());
-    // This member's row may be readable without a login, so the statistics include client names only if the caller is a
-    // member.
+    // This member's status may be readable without a login. So include the names of its clients only if the caller has
+    // proved that it is a member.
     if (page.has_stats) rows.back().stats = view_.own_stats(is_member(*caller));
   } else {
     rows = co_await view_.all_rows();
@@ -164,8 +166,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::check(bool begins, const Caller
 
 net::Awaitable<api::HttpAnswer> OperatorService::overview(const PageRequest* request, Caller* caller) {
   if (!host_.guard().is_viewer(*caller)) {
-    // Logging in to the cluster page resolves each of these refusals. So all of them are returned as `unauthenticated`,
-    // which is the status that makes the page ask for a login.
+    // The cluster's web page shows its login form when it gets the status `unauthenticated`. A login resolves any error
+    // of admit(), so all of them are returned with that status.
     if (auto refused = co_await admit(request, caller)) {
       co_return api::to_answer(api::Status{api::GrpcCode::unauthenticated, std::move(refused->message)});
     }
@@ -229,9 +231,10 @@ net::Awaitable<api::HttpAnswer> OperatorService::log_in_viewer(std::string body,
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::drain(status::DrainRequest request, bool is_beside) {
-  // Only a local process may drain this member. Otherwise any client could take all members out of service until they
-  // are restarted. The client's address proves nothing, because requests through a sidecar proxy or a port-forward also
-  // come from this machine. A caller with the members' credentials counts as local.
+  // Only a local process may drain this member, or any client could take all members out of service until they are
+  // restarted. `is_beside` is true if the caller used the local Unix socket, or presented the members' credentials or a
+  // secret that is handed out only on that socket. A loopback address is not enough, because requests through a sidecar
+  // proxy or a port-forward have one too.
   if (!is_beside) {
     co_return api::to_answer(api::Status{
         api::GrpcCode::permission_denied,
@@ -275,7 +278,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::probe(status::Probe wanted) {
     if (replica == nullptr) {
       input.proof_error = host_.reason_without_replica();
     } else if (!input.is_leader_known) {
-      // A probe does not wait for an election, because its caller would time out first and learn nothing.
+      // Without a leader, fail the health probe at once. Waiting for an election could outlast the HTTP client's
+      // timeout, and the client would then learn no reason.
       input.proof_error = api::to_status(api::Error::no_leader).message;
     } else if (wanted.need == status::ProbeNeed::linearizable_read) {
       const auto barrier = co_await replica->read_barrier();

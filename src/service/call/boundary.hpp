@@ -112,7 +112,7 @@ class Boundary {
   // Runs a method that responds with a stream.
   virtual net::Awaitable<StreamEnd> stream(const api::Method* method, ClientStream* client, CallContext* context) = 0;
   virtual net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context) = 0;
-  // Counts a call in the metrics that the gateway has refused without passing it to the services.
+  // Updates the call metrics for a call that the gateway has refused itself, without passing it to the services.
   virtual void note_refusal(const api::Method& method, api::GrpcCode code) = 0;
 };
 

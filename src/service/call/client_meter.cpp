@@ -9,7 +9,8 @@
 namespace whitewater::service {
 namespace {
 
-// Between samples, the table is scanned for closed connections only after it has grown by at least this many entries.
+// Closed connections are normally removed from `connections_` periodically. They are removed early only once the map
+// has grown by at least this many entries.
 constexpr std::size_t closed_connections_min = 1024;
 // An anonymous connection gets its own line in the statistics if it has more than 1/listed_part of the member's calls,
 // bytes or watches.

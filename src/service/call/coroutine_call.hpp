@@ -1,6 +1,8 @@
-// CoroutineCall is a unary call that is served by a coroutine, as all unary calls outside the KV service are. If the
-// coroutine hits a damaged record, the call is refused. That is safe because none of these methods reads a record after
-// it has written. It is used on the replica's thread.
+// CoroutineCall is a unary call that is served by a coroutine, as all unary calls outside the KV service are. It is
+// used on the replica's thread.
+//
+// If the coroutine reads a damaged record, the call is refused, and the client may assume that it had no effect. That
+// holds because none of these methods reads a record after it has written.
 #pragma once
 
 #include <optional>

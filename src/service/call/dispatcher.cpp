@@ -106,8 +106,9 @@ net::Awaitable<api::HttpAnswer> Dispatcher::page(PageRequest request, CallContex
   if (context->caller.borrows_certificate && !status::leads_to<status::Probe, status::MetricsPage>(request.page)) {
     if (auto refused = host_.guard().judge_borrower(context->caller, request.path)) co_return api::to_answer(*refused);
   }
-  // Two kinds of requests skip the certificate check. The pages listed here explain why a caller is refused, and
-  // contain no keys. Requests on the Unix socket come only from users who can read the disk anyway.
+  // The diagnostic pages below need no client certificate. They contain no keys, and an operator needs them to find out
+  // why clients are refused. Requests on the Unix socket need none either, because they come only from users who can
+  // read the disk anyway.
   const bool is_about_process =
       status::leads_to<status::Probe, status::MetricsPage, status::MemberTablePage, status::DoctorPage,
                        status::DoorPage, status::StandbyPage>(request.page);

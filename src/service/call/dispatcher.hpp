@@ -1,8 +1,10 @@
 // Dispatcher does the work that is common to all calls, whatever their method and protocol, and then calls the method's
 // handler. It enforces the deadline and the "hasleader" metadata, checks cross-site requests that use a browser's
-// certificate, identifies the client, and updates the metrics. It diverts calls from a sick member, delays them during
-// a restart, and refuses them if the member cannot serve status::calls::any. Services owns this object, and it runs on
-// the replica's thread.
+// certificate, identifies the client, and updates the metrics.
+//
+// It also turns clients towards other members while this one is slow or partitioned, and delays calls during a restart.
+// If this member's data does not belong to the cluster that clients want to reach, it refuses all calls except an
+// operator's. Services owns this object, and it runs on the replica's thread.
 #pragma once
 
 #include <functional>

@@ -17,14 +17,14 @@ constexpr std::string_view list_method = "/etcdserverpb.KV/RangeStream";
 constexpr std::string_view watch_method = "/etcdserverpb.Watch/Watch";
 constexpr std::string_view keep_alive_method = "/etcdserverpb.Lease/LeaseKeepAlive";
 constexpr base::Duration resume_time = base::seconds(1);
-// For this long after a partition begins, a keep-alive stream may start without a leader. That is how long a lease
-// renewal waits for a leader by default. The "no leader" error must not come earlier, even during the election after
-// the partition, because some clients stop renewing for good when they get it.
+// For this long after a partition begins, a LeaseKeepAlive stream may start without a leader. Some clients stop
+// renewing for good when they get the error "no leader". A reopened stream must therefore not get it sooner than an
+// open one would, whose renewals wait this long for a leader by default.
 constexpr base::Duration renewal_time = base::seconds(7);
 
-// The longest time for which a partitioned member delays a RangeStream call before refusing it. gRPC retries a stream
-// that has not started only once, and the next member may be partitioned too. Two of these delays add up to the time
-// for which etcd would let the request wait for a leader.
+// The longest time for which a partitioned member delays a RangeStream call before refusing it. gRPC retries a refused
+// stream just once, and that retry may reach another partitioned member. The two delays then add up to 7 s, which is
+// how long etcd would let the request wait for a leader.
 constexpr base::Duration list_wait_max = base::milliseconds(3500);
 
 Severity severity_of(base::Symptom symptom) {
@@ -50,8 +50,8 @@ Diversion::IsChosen callers_at(std::set<const net::Origin*> origins) {
   };
 }
 
-// Returns a predicate for the callers whose watch streams this member closes, and whose waiting RangeStream calls it refuses, when
-// it carries out `plan`. These are the callers on every connection that `plan` names.
+// Returns a predicate that selects the clients on any connection that `plan` mentions. This member closes their watch
+// streams and refuses their delayed RangeStream calls, so that they move to another member.
 Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan) {
   std::set<const net::Origin*> origins;
   for (const net::ConnectionOrder& order : plan.orders) origins.insert(order.origin.get());
@@ -59,12 +59,12 @@ Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan) {
   return callers_at(std::move(origins));
 }
 
-// Returns a predicate for the callers whose LeaseKeepAlive streams this member closes when it carries out `plan`.
-// Closing such a stream has a cost, because the Go client waits for half a second before it renews its leases again.
-// - A member with a stalled disk can still renew leases, so it closes only the streams of clients that have other endpoints.
-// - A member that is cut off cannot renew leases, so it closes the streams on every connection that it ends.
-// - A member with Severity::late does the same. It ends a connection only if the client has other endpoints, or if the connection
-//   is blocked, in which case no renewal arrives over it anyway.
+// Returns a predicate that selects the clients whose LeaseKeepAlive streams are closed, among those that `plan` tells
+// to reconnect. Closing such a stream has a cost, because the Go client then pauses its renewals for half a second.
+//
+// A member with a stalled disk can still renew leases, so it selects only clients that are known to have other
+// endpoints. A partitioned member cannot renew leases, so it selects all of them. So does a slow member, because it
+// disconnects only clients that have other endpoints or whose connection has stopped responding.
 Diversion::IsChosen renewers_in(const DiversionFsm::Plan& plan, Severity severity) {
   std::set<const net::Origin*> origins;
   for (const net::ConnectionOrder& order : plan.orders) {
@@ -91,13 +91,13 @@ struct Diversion::HeldList {
   bool is_refused = false;
 };
 
-// Moving a connection takes two calls of look(). The first prepares its watches for being resumed, with a progress
-// notification if needed. The second closes its streams and orders its GOAWAY at the same time, so that the client
-// cannot reopen the streams on a connection to this member.
+// Moving a client to another member takes two calls of this function. The first prepares the client's watches for being
+// resumed, with a progress notification if needed. The second closes its streams and has a GOAWAY sent at the same
+// time, so that the client cannot reopen the streams on the same connection.
 Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers) {
   const bool is_sick = symptom != base::Symptom::none;
-  // Losing a healthy peer matters, because that peer may have been the only other endpoint of a client that this member
-  // has diverted.
+  // This member keeps some clients away because they have other endpoints. If a healthy peer is lost, it may have been
+  // such a client's only other endpoint, so those clients must be let back in.
   const bool has_lost_peer = healthy_peers < std::exchange(healthy_peers_, healthy_peers);
   Orders orders;
   orders.ends_waits = fsm_ && (!is_sick || has_lost_peer);
@@ -138,8 +138,9 @@ Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std:
   return orders;
 }
 
-// Moves the pings of `plan` into `orders`, so that they are sent at once, and keeps the rest of the plan for the next
-// look(). The pings go to the front of `orders`, because a server executes only the last order for each connection.
+// Adds the HTTP/2 PINGs that `plan` asks for to `orders`, the connection commands that are executed now. The rest of
+// `plan` is kept for the next look(). Only the last command for each connection takes effect, so the PINGs go to the
+// front, where they cannot override a GOAWAY.
 void Diversion::prepare(DiversionFsm::Plan plan, std::vector<net::ConnectionOrder>& orders) {
   const auto pings = std::ranges::partition(plan.orders, [](const auto& order) { return order.kind != Kind::ping; });
   orders.insert(orders.begin(), pings.begin(), pings.end());

@@ -31,15 +31,18 @@ class Diversion {
     std::function<void(const IsChosen&, const api::Status&)> end_keep_alives;
   };
 
-  // The result of look(): the actions that the network threads must take on client connections.
+  // What the network threads must do to client connections, in order to move clients away from a slow or partitioned
+  // member.
   struct Orders {
-    // When this is set, every HTTP/2 connection gets a GOAWAY, including idle ones that the DiversionFsm has never
-    // seen. The connections in the list are exempt, because a RangeStream call is waiting on them. It is set once per
-    // period of sickness.
+    // When this is set, every HTTP/2 connection gets a GOAWAY, including idle ones. The listed connections are exempt,
+    // because this member is delaying a RangeStream call on them and sends their GOAWAY when that delay ends. It is set
+    // only once for each disk stall or partition.
     std::optional<std::vector<DiversionFsm::Origin>> reconnect_all_except;
     // While this is true, each HTTP/1.1 connection is closed after its next response.
     bool closes_after_answers = false;
-    bool ends_waits = false;  // If this is true, the new connections that the member has kept waiting are served now.
+    // An unhealthy member stalls the new connections of clients that it has moved to other members. If this is true, it
+    // serves those connections now, because it has recovered or another member has failed.
+    bool ends_waits = false;
     std::vector<net::ConnectionOrder> connections;
   };
 
@@ -47,9 +50,9 @@ class Diversion {
   Diversion(Streams streams, base::Duration leader_timeout)
       : streams_(std::move(streams)), leader_timeout_(leader_timeout) {}
 
-  // Call this ten times a second with the member's current symptom. It returns the actions that the network threads
-  // must take on client connections. Before it orders a connection to reconnect, it closes those streams of the
-  // connection that should move to another member.
+  // Call this ten times a second with the member's current health problem, if any. It returns the actions that the
+  // network threads must take on client connections. Before it tells a connection to reconnect, it closes those streams
+  // of the connection that should move to another member.
   [[nodiscard]] Orders look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers);
   [[nodiscard]] bool is_cut_off() const { return fsm_ && fsm_->severity() == DiversionFsm::Severity::cut_off; }
   [[nodiscard]] bool is_on() const { return fsm_.has_value(); }
@@ -63,9 +66,9 @@ class Diversion {
   // hold() waits, and then returns an error unless the member has recovered in the meantime.
   [[nodiscard]] bool holds(const api::Method& method, const CallContext& context) const;
   net::Awaitable<std::optional<api::Status>> hold(const CallContext* context);
-  // Returns true if a stream that requires a leader may start without one, because this member has probably just closed
-  // its predecessor. An open stream survives for a grace period without a leader, and a stream that the client had to
-  // reopen must get that period too.
+  // Returns true if a new stream may start without a leader although it requires one ("hasleader"). That is allowed if
+  // it probably replaces a stream that this member has just closed to move its client elsewhere. The closed stream
+  // would have survived without a leader for a grace period, and its replacement must not fail sooner.
   [[nodiscard]] bool may_be_resumed(const api::Method& method, const CallContext& context) const;
   void on_resumed(const api::Method& method);
 
@@ -86,7 +89,9 @@ class Diversion {
   std::optional<DiversionFsm> fsm_;
   bool have_all_reconnected_ = false;
   std::size_t healthy_peers_ = 0;
-  DiversionFsm::Plan prepared_;  // The plan from the last look(), without its pings. The next look() executes it.
+  // The connections to disconnect and the watch streams to close at the next look(). The previous look() chose them,
+  // and has prepared their watches for being resumed.
+  DiversionFsm::Plan prepared_;
   std::list<HeldList*> lists_;
   std::size_t resumable_ = 0;
   base::Instant resumable_until_;

@@ -12,47 +12,52 @@ using Kind = net::ConnectionOrder::Kind;
 constexpr base::Duration client_pause = base::milliseconds(25);
 // A request counts as a retry only if its time-out is at least this much shorter than that of an identical refused request.
 constexpr base::Duration pause_min = base::milliseconds(5);
-// After this many retries at this member, a client is assumed to have no other endpoint. With three endpoints, only one call in
-// 500,000 returns this often by chance.
+// If a client retries the same refused call at this member this many times, it is assumed to have no other endpoint. A
+// client that picks among three endpoints would do that for only one call in 3^12, or about 500,000.
 constexpr unsigned returns_max = 12;
-// Refusals may delay a call by its time-out divided by `timeout_parts`, and by at most `cost_max`.
+// An unhealthy member refuses calls to find out whether the client retries them at another member. The retries may cost
+// a call at most its timeout divided by `timeout_parts`, and at most `cost_max`. After that, the call is served here.
 constexpr int timeout_parts = 8;
 constexpr base::Duration cost_max = base::seconds(1);
-// At a partitioned member, refusals may delay a call by its timeout divided by this number. The share is large because
-// the member could not serve the call anyway. But the call must keep enough time for a retry, or it would seem to have
-// moved to another member.
+// A partitioned member keeps refusing a call, to push it to another member, until the retries have used up its timeout
+// divided by this number. The share is large because the member could not serve the call anyway. It is not larger
+// because a call that timed out before its next retry would look as if another member had taken it.
 constexpr int cut_off_timeout_parts = 2;
-// A timeout of this length or more is treated as no timeout. gRPC rounds such timeouts so coarsely that a retry cannot
-// be recognized by its shorter timeout.
+// A call timeout of this length or more is treated as no timeout. A retry is normally told from a new, identical call
+// by having slightly less time left, but gRPC rounds such long timeouts too coarsely for that.
 constexpr base::Duration timeout_max = base::seconds(3600);
-// Bounds the refused calls that are tracked over all connections. Beyond this limit, new calls are served instead of refused.
+// This member remembers each call that it refuses, to see whether the client retries it here or at another member. This
+// constant bounds the number of remembered calls over all connections. Beyond it, new calls are served instead of
+// refused.
 constexpr std::size_t remembered_calls_max = 32'768;
 
-// A refused call counts as having moved to another member if it has not come back after this many PING
-// acknowledgements. One PING is sent per look(). The second acknowledgement proves that the client has received the
-// refusal, and the remaining three give it 300 ms to retry.
+// If a client acknowledges this many PINGs without retrying a refused call here, it is assumed to have retried at
+// another member. PINGs are sent every 100 ms. The first may predate the refusal, the second proves that the client has
+// received the refusal, and the other three give it 300 ms to retry.
 constexpr std::uint64_t absent_acks = 5;
-// A client is assumed to have other endpoints once this many look() calls have found refused calls that never came
-// back. One finding is not enough, because the application may have cancelled a call, or several calls at once.
+// A client is assumed to have other endpoints once it has failed to retry refused calls at this member on this many
+// separate occasions. Once is not enough, because the application may just have cancelled those calls.
 constexpr unsigned departures_min = 3;
-// Refused calls that never came back count as evidence of other endpoints only if there were at most this many retries
-// here for each of them. A client with several endpoints sends at least half of its retries elsewhere.
+// A refused call that the client does not retry at this member suggests that it has other endpoints. That evidence is
+// ignored if this member saw more than this many retries per such call. A client with several endpoints would send at
+// least half of its retries elsewhere.
 constexpr unsigned returns_per_departure_max = 3;
 
 constexpr unsigned refused_watches_max = 4;
 constexpr base::Duration refused_watch_lifetime = base::seconds(1);
-// A client without streams is told to reconnect only after the sickness has lasted this long. Packet loss partitions a
-// member for short moments, and reconnecting over the same lossy link would fail more calls than waiting does. A call
-// with a five-second timeout that started with the fault has failed by this time, and the next call uses a new
-// connection.
+// A client without streams is told to reconnect only after this member's disk stall or partition has lasted this long.
+// Packet loss causes brief partitions, and reconnecting over the same lossy link would fail more calls than waiting
+// does. The delay is still short enough that a client whose call times out after five seconds makes its next call on a
+// new connection.
 constexpr base::Duration reconnect_delay = base::seconds(4);
-// A load balancer may route a reconnecting client back to this member. The client is then told to reconnect again after
-// as long as the sickness had lasted when it connected, but within these two bounds.
+// A load balancer may route a reconnecting client back to this unhealthy member, which then tells it to reconnect again
+// after a backoff. These constants bound that backoff. It equals the time for which the member had been unhealthy when
+// the client connected.
 constexpr base::Duration stay_min = base::seconds(1);
 constexpr base::Duration stay_max = base::seconds(10);
 
-// A connection counts as blocked when a PING has had no answer for a second and four round trips. The time is measured by counting
-// the calls of look(), not by the clock, so that a pause of this process is not mistaken for the client's silence.
+// The interval between two calls of look(). is_blocked() measures the wait for a PING's acknowledgement by counting
+// those calls instead of reading the clock, so that a pause of this process is not mistaken for the client's silence.
 constexpr base::Duration time_per_look = base::milliseconds(100);
 bool is_blocked(const net::Origin& origin, unsigned silent_looks) {
   return time_per_look * silent_looks > base::seconds(1) + 4 * base::microseconds(origin.acks.round_trip_us);
@@ -93,9 +98,9 @@ bool DiversionFsm::refuses(const Origin& origin, Call call) {
   return true;
 }
 
-// Returns the refused call of which `call` is a retry, or refused.end(). A retry has slightly less time left than its
-// previous attempt, whereas a new call with the same bytes has its full timeout. Without a timeout the two cannot be
-// told apart.
+// Searches the calls that this member has refused for the one that `call` retries, and returns refused.end() if there
+// is none. A match has the same request and a slightly longer timeout, because a retry has less time left while a new
+// call starts with its full timeout. Without a timeout, any identical request matches.
 DiversionFsm::RefusedCalls::iterator DiversionFsm::find_earlier(RefusedCalls& refused, const Call& call) {
   const auto at_least = call.timeout ? std::optional(*call.timeout + pause_min) : std::nullopt;
   const auto found = refused.lower_bound({call.fingerprint, at_least});
@@ -116,7 +121,8 @@ bool DiversionFsm::can_afford_refusal(const net::Origin& origin, const Refused& 
 
 bool DiversionFsm::refuses_watch(base::Instant now, const Origin& origin) {
   Connection& connection = find(origin);
-  // Mark the watches as moved, so that a watch stream that is accepted below is not closed again by look().
+  // look() closes a connection's watch streams once, so that the client reopens them at another member. Refusing a new
+  // stream has the same effect, so keep look() from closing a stream that is accepted after these refusals.
   connection.have_watches_moved = true;
   if (now - connection.watch_refused_at >= refused_watch_lifetime) connection.refused_watches = 0;
   if (connection.stays || connection.refused_watches == refused_watches_max) return false;
@@ -141,9 +147,9 @@ void DiversionFsm::forget_departures() {
   }
 }
 
-// Evaluates the refused calls whose time to come back has passed, and updates the connection's counters. A call that
-// has come back at least once never counts as having moved to another member, because its client may simply have run
-// out of retries.
+// Judges the refused calls that the client has had enough time to retry, and updates the evidence on whether it has
+// other endpoints. A call that was never retried at this member counts as having moved to another one. A call that was
+// retried here does not, because the client may simply have run out of retries.
 void DiversionFsm::count_outcomes(Connection& connection, std::uint64_t acks) {
   unsigned returns = 0;
   unsigned departed = 0;
@@ -206,8 +212,9 @@ DiversionFsm::Plan DiversionFsm::look(base::Instant now) {
       connection.refused.clear();
       connection.served.clear();
     } else if (has_watches_to_move(connection) && connection.is_measured(*origin)) {
-      // Watches are closed only after the client has answered a PING. A client that answers no PINGs could not reopen
-      // them, although it may still be receiving their events.
+      // Close this slow member's watch streams, so that the client reopens them at another member. This waits until the
+      // client has answered a PING. A client that cannot answer could not reopen its watches either, although it may
+      // still be receiving their events.
       connection.have_watches_moved = true;
       plan.moved_watches.push_back(origin);
     }

@@ -1,15 +1,15 @@
-// DiversionFsm decides which calls a sick member refuses and which connections it closes, in order to move its clients
-// to healthy members (docs/decisions/0026). An instance exists for as long as the severity of the sickness stays the
-// same. It does no I/O.
+// DiversionFsm moves the clients of an unhealthy (slow, stalled or partitioned) member to healthy members
+// (docs/decisions/0026). It decides which calls to refuse and which connections to close. An instance exists for as
+// long as the member's Severity stays the same. It does no I/O.
 //
-// A client does not reveal whether it has other endpoints, so the member tests for that. etcd's Go client retries a
-// call at its next endpoint if the call fails with a certain error message. If the refused calls of a connection keep
-// coming back, the client has no other endpoint, and the member serves it normally. If they do not come back, the
-// member closes the connection and keeps that client's next connection waiting.
+// A client does not reveal whether it has other endpoints, so the member refuses some calls to find out. etcd's Go
+// client retries a refused call at its next endpoint. If the retries keep arriving here, the client has no other
+// endpoint, and the member serves it normally. If they do not, the member closes the connection and stalls that
+// client's next one.
 //
-// The test must not fail a call that would otherwise have succeeded. So HTTP/2 PINGs measure the connection's
-// round-trip time, and refusals may use up only a small part of a call's timeout. The PINGs also serve as the test's
-// clock. While the client's link is down or either process is stalled, no call counts as having moved to another
+// These refusals must not fail a call that would otherwise have succeeded. So they may use up only a small part of a
+// call's timeout, given the round-trip time that HTTP/2 PINGs measure. The wait for a retry is counted in acknowledged
+// PINGs instead of by the clock. A dead link or a paused process is therefore not mistaken for a retry at another
 // member.
 #pragma once
 
@@ -29,12 +29,12 @@ class DiversionFsm {
  public:
   using Origin = std::shared_ptr<const net::Origin>;
 
-  // How sick the member is. How much disruption a client may be put through depends on the service that it would get
-  // from an etcd member in the same state.
+  // How badly this member is impaired. The worse it serves its clients, the more it may disrupt them in order to move
+  // them to another member.
   enum class Severity : std::uint8_t {
     late,  // The member answers calls, but slowly. Only clients that have other endpoints are told to reconnect.
-    // The member's disk is stalled, so etcd would answer no call. Every client is told to reconnect, because a load
-    // balancer may then route it to another member.
+    // The member's disk is stalled. Every client is told to reconnect, because a load balancer may then route it to
+    // another member. That is no worse than with etcd, which answers no calls in this state.
     stalled,
     // The member is partitioned, and cannot answer calls that need the cluster. As with `stalled`, every client is told
     // to reconnect.
@@ -58,27 +58,30 @@ class DiversionFsm {
 
   [[nodiscard]] base::Instant began() const { return began_; }
   [[nodiscard]] Severity severity() const { return severity_; }
-  // Returns true if the sickness is severe enough, and has lasted long enough, that all clients should reconnect.
+  // Returns true if this member's disk stall or partition has lasted so long that all clients should be told to
+  // reconnect.
   [[nodiscard]] bool should_all_reconnect(base::Instant now) const;
   // Returns true if this call should be refused, so that the client retries it at another endpoint. Call this for each
   // call that needs the cluster, before any work for it has started.
   [[nodiscard]] bool refuses(const Origin& origin, Call call);
-  // Returns true if a new watch stream should be refused. Call this only for clients that reopen a refused stream.
+  // Returns true if a new watch stream should be refused, so that the client opens it at another member. Call this only
+  // if the client's library retries refused streams, as etcd's Go client does.
   [[nodiscard]] bool refuses_watch(base::Instant now, const Origin& origin);
   // Records that this connection has a stream which another member would serve better. Call this for each such stream
   // before each look().
   void on_stream(const Origin& origin);
-  // Call this before each look() for each lease keep-alive stream, while this member's links are known to drop large
-  // packets. In that state one large request blocks everything after it on its connection, including the renewals. If
-  // the connection stops answering PINGs, it is told to reconnect.
+  // Reports that this connection carries lease renewals and may hang, because this member's network drops large
+  // packets. One large request would then block every renewal after it. If the connection stops answering PINGs, its
+  // client is told to reconnect. The report lasts until the next look(), so repeat it before each one.
   void on_renewals_at_risk(const Origin& origin);
-  // Records that a RangeStream call is being delayed on this connection. The call is refused when the connection is
-  // told to reconnect. That happens at `due`, or earlier if the client turns out to have other endpoints.
+  // Records that this partitioned member is delaying a RangeStream call on this connection, and schedules a GOAWAY for
+  // `due`. The call is refused together with that GOAWAY, so that its retry uses a new connection. Both happen earlier
+  // if the client turns out to have other endpoints.
   void on_list(const Origin& origin, base::Instant due);
-  // Discards the evidence that clients have retried their calls at other endpoints. Call this when another member has
-  // failed, because those endpoints may no longer work.
+  // Forgets which clients seem to have other endpoints, as inferred from refused calls that were not retried here. Call
+  // this when another member has failed, because it may have been the endpoint that those clients used.
   void forget_departures();
-  // Evaluates every connection, and returns the orders for the connections and the watches to close. Call this ten
+  // Decides which connections get a PING or a GOAWAY now, and which have their watch streams closed. Call this ten
   // times a second.
   [[nodiscard]] Plan look(base::Instant now);
 
@@ -86,14 +89,16 @@ class DiversionFsm {
   struct Refused {
     std::optional<base::Duration> first_timeout;
     unsigned returns = 0;
-    std::uint64_t acks = 0;  // The number of PINGs that the connection had acknowledged at the call's last attempt.
+    // The number of HTTP/2 PINGs that the client had acknowledged when this call, or its latest retry, arrived.
+    std::uint64_t acks = 0;
   };
-  // The key of a refused call: its fingerprint, and then the timeout of its last attempt.
+  // Identifies a call that this member has refused, so that its retry can be recognized. It holds a hash of the method
+  // and request, and the timeout with which the call last arrived.
   using Key = std::pair<std::uint64_t, std::optional<base::Duration>>;
   using RefusedCalls = std::multimap<Key, Refused>;
   struct Connection {
-    // The number of PINGs that were acknowledged before the sickness. They say nothing about the current round-trip
-    // time.
+    // The number of PINGs that the client had acknowledged before this member became unhealthy. They say nothing about
+    // the current round-trip time.
     std::uint64_t stale_acks = 0;
     bool stays = false;  // True if the client would not retry at another endpoint, so that its calls are served here.
     bool has_call = false;  // True if a call has arrived since the last look().
@@ -101,20 +106,22 @@ class DiversionFsm {
     bool have_watches_moved = false;
     RefusedCalls refused{};
     std::vector<Refused>
-        // The calls that were refused at first and then served. count_outcomes() evaluates them like those in
-        // `refused`.
+        // The calls that this member refused at first, and served when the client retried them here. Their retries
+        // still count as evidence that the client has no other endpoint.
         served{};
-    // The number of retries that came back to this member since `departures` was last incremented.
+    // How often the client has retried refused calls at this member, since it last seemed to retry one elsewhere. A
+    // high count means that it has no other endpoint.
     unsigned returns = 0;
-    // The number of look() calls that found refused calls which the client had not retried at this member.
+    // How often the client has seemed to retry refused calls at another member, because they did not arrive here again.
+    // It rises by at most one per look().
     unsigned departures = 0;
     unsigned refused_watches = 0;
     base::Instant watch_refused_at{};
     std::optional<base::Instant> list_due{};
     bool has_renewals_at_risk = false;
     std::uint64_t acks_at_last_look = 0;
-    // Measures how long this connection has seemed blocked. It counts the consecutive calls of look() that found
-    // `has_renewals_at_risk` set and no new PING acknowledgement from the client.
+    // For how many consecutive periodic checks (100 ms each) the client has acknowledged no PING. It is counted only
+    // while `has_renewals_at_risk` is set, and detects a hung connection.
     unsigned silent_looks = 0;
 
     [[nodiscard]] bool is_measured(const net::Origin& origin) const { return origin.acks.count > stale_acks; }

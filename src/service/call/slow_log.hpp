@@ -13,7 +13,8 @@ namespace whitewater::service {
 
 class SlowLog {
  public:
-  // Holds the beginning of a request's key. The size is fixed, so that calls that are not slow pay for no allocation.
+  // Holds the beginning of a request's key for the slow-request log. Every call copies its key before it is known to be
+  // slow, so the size is fixed to avoid an allocation.
   using Key = boost::static_string<160>;
 
   struct Call {

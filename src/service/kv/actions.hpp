@@ -39,9 +39,13 @@ struct KvState {
 
 // The form in which the key-value pairs of a range are returned.
 enum class RangeForm : std::uint8_t {
-  whole,    // As one kv::RangeResponse. This is for callers inside this process, which read only a few keys.
-  message,  // As the response to Range. A long response is sent in chunks, and the header comes first.
-  stream,   // As the response to RangeStream. A long response is sent in chunks, and the header comes last.
+  whole,  // As one kv::RangeResponse. This is for callers inside this process, which read only a few keys.
+  // The pairs form the response to a Range call. A long response is sent in chunks, and its ResponseHeader precedes the
+  // pairs.
+  message,
+  // The pairs form the response to a RangeStream call. A long response is sent in chunks, and its ResponseHeader
+  // follows the pairs.
+  stream,
 };
 
 namespace action {
@@ -71,7 +75,8 @@ struct Forward {
   const kv::Command* write;
 };
 
-// The next four actions produce the call's outcome, so the state machine is not asked for another action after them.
+// The next four actions are final: each yields the response or the error for the client's KV request, and no further
+// action follows it.
 struct Propose {
   std::string command;
 };

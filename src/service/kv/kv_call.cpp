@@ -124,9 +124,9 @@ void KvCall::answer(kv::CommandResponse& response) {
   answer_with(std::get<kv::CompactionResponse>(response));
 }
 
-// Tries to answer a single-key read at once. If anything prevents that, it returns without an outcome, and the general
-// path (PairReader) runs into the same condition. That path then waits, returns an error, or, after a system failure,
-// shuts the member down cleanly with the proper exit code.
+// The fast path for a single-key read, which sets `outcome_` if it can answer at once. It handles no problems itself:
+// on a lack of memory or an error it just returns, and PairReader repeats the read. PairReader then waits, returns an
+// error, or shuts the member down cleanly after a system failure.
 void KvCall::try_key(const kv::RangeRequest& request) {
   if (kv_.answers.is_exhausted()) return;
   const kv::Store& store = kv_.host.replica()->store();
@@ -152,9 +152,9 @@ void KvCall::try_key(const kv::RangeRequest& request) {
   outcome_.emplace(Outcome{{make_header(kv_.host, summary.header_revision), std::move(pairs)}});
 }
 
-// Returns true only for a unary read whose client retries it at another member. A read that requires a leader is
-// excluded, because its retry would be refused too, and it would fail earlier than necessary. Clients do not retry a
-// stream, or a read that is only one step of another method.
+// Returns true if the client would retry this request at another member after a refusal. That holds only for a direct
+// Range or read-only Txn call, because clients do not retry streams or the reads inside other methods. Calls with
+// "hasleader" are excluded: a retry that reached a member without a leader would fail at once.
 bool KvCall::is_repeated() const {
   const auto* read = std::get_if<ReadFsm>(&fsm_);
   return read != nullptr && read->is_unary_call() && context_.caller.repeats_calls && !context_.requires_leader;

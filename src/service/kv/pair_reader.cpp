@@ -76,9 +76,10 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
   }
 }
 
-// Finishes begin(). The pairs that the first batch has located point into the index, so they are either read now or
-// dropped and located again later. Returns the memory that they will need in the second case, so that a response that
-// does not fit is refused before it starts.
+// Finishes begin(), which has looked up the first keys of the range. These lookups point into the key index, and do not
+// stay valid across a suspension. If the whole result is small, this reads its values now and returns 0. Otherwise it
+// discards the lookups and returns the memory that their pairs will need, so that a response that does not fit is
+// refused before it starts.
 boost::system::result<std::size_t, api::Status> PairReader::end_begin() {
   const std::size_t located_bytes = encoded_bytes(read_.located(), &kv::LocatedPair::head);
   is_in_memory_ = read_.is_done() && located_bytes <= bytes_per_turn;

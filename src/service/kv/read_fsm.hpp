@@ -15,7 +15,8 @@ namespace whitewater::service {
 
 class ReadFsm {
  public:
-  // All reference arguments must outlive the state machine. The read moves the content out of `request`.
+  // All reference arguments must outlive the state machine. `request` may be left in a moved-from state once the read
+  // executes.
   ReadFsm(KvState& kv, Caller& caller, kv::RangeRequest& request, RangeForm form)
       : kv_(kv), caller_(caller), range_(&request), form_(form) {}
   ReadFsm(KvState& kv, Caller& caller, kv::TxnRequest& request, RangeForm form)
