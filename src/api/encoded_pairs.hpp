@@ -26,29 +26,31 @@ namespace whitewater::api {
 class EncodedPairs {
  public:
   EncodedPairs() = default;
-  // Wraps pairs that have already been read and encoded.
+  // Wraps key-value pairs that have already been read from the store and encoded.
   explicit EncodedPairs(std::string bytes) : size_bytes_(bytes.size()), known_(std::move(bytes)) {}
 
   void add(const kv::PairHead& pair, std::string_view value);
-  // Reserves space for a pair that read() will later fetch from the store.
+  // Adds a key-value pair to the range response without its value. The pair's size is counted now, and read() later
+  // fetches `record` from the store and encodes it.
   void add_unread(const kv::PairHead& pair, kv::RecordId record);
   [[nodiscard]] bool has_unread() const { return !unread_.empty(); }
   [[nodiscard]] std::span<const kv::RecordId> unread() const { return {unread_.data(), unread_.size()}; }
-  // Sets the source from which read() fetches the unread pairs. Call it if has_unread() is true. `pin` comes from
-  // kv::Store::pin().
+  // Sets the source from which read() fetches the key-value pairs that were added with add_unread(). Call it if
+  // has_unread() is true. `pin` comes from kv::Store::pin().
   void read_from(std::shared_ptr<const kv::RecordSource> pin, kv::Caching caching);
   [[nodiscard]] const std::shared_ptr<const kv::RecordSource>& pin() const { return pin_; }
   [[nodiscard]] kv::Caching caching() const { return caching_; }
   // Returns true if some values are not in memory, so that read() may wait for the disk. Call it only after
   // read_from().
   [[nodiscard]] bool needs_backend() const;
-  // These two functions add other encoded fields of the response before or after the pairs.
+  // prepend() and append() add already encoded fields of the range response, such as its count, before or after its
+  // list of key-value pairs.
   void prepend(std::string_view fields);
   void append(std::string_view fields);
 
   [[nodiscard]] std::size_t size_bytes() const { return size_bytes_; }
-  // Fetches the unread pairs and returns the complete encoding, or nullopt if the store has been closed. If a record
-  // cannot be read, it throws base::FatalError and leaves this object unchanged.
+  // Reads the values that are still missing from the store, and returns the encoded range response. Returns nullopt if
+  // the store has been closed. If a record cannot be read, it throws base::FatalError and leaves this object unchanged.
   [[nodiscard]] std::optional<std::string> read() &&;
 
  private:
@@ -58,9 +60,12 @@ class EncodedPairs {
   };
 
   std::size_t size_bytes_ = 0;
-  std::string known_;  // The encoded bytes, without the gaps that are reserved for unread pairs.
+  // The bytes of the range response that are already encoded. The key-value pairs that still have to be read from the
+  // store are left out.
+  std::string known_;
   boost::container::small_vector<kv::RecordId, 1> unread_;
-  boost::container::small_vector<Gap, 1> gaps_;  // The reserved space for each record in `unread_`.
+  // For each record in `unread_`, the offset and size that its key-value pair will have in the encoded response.
+  boost::container::small_vector<Gap, 1> gaps_;
   std::shared_ptr<const kv::RecordSource> pin_;
   kv::Caching caching_{};
 };

@@ -5,8 +5,8 @@
 namespace whitewater::api {
 namespace {
 
-// The approximate size of one encoded piece. It is small because each stalled client holds one piece, which no memory
-// budget accounts for.
+// The approximate number of response bytes that Outline::next() encodes at a time. It is small because each client that
+// has stopped reading keeps one such buffer alive, and no memory budget accounts for it.
 constexpr std::size_t piece_bytes = 512;
 constexpr std::size_t copied_content_bytes_max = 128;
 

@@ -13,7 +13,8 @@ namespace whitewater::api {
 
 class Outline {
  public:
-  // A reference to a key or value that is too long to copy. Its bytes belong at offset `at` of the encoded items.
+  // A key or value that is too long to copy into the output buffer, and is referenced instead. When the response is
+  // sent, `bytes` is inserted at offset `at` of that buffer.
   struct Loan {
     std::size_t at;
     std::string_view bytes;
@@ -23,7 +24,8 @@ class Outline {
     void append_content(std::string_view content) const;
 
     std::string& bytes;
-    // Collects references to long keys and values instead of copies. If it is null, everything is copied into `bytes`.
+    // If this is not null, a long key or value is not copied into `bytes`. A reference to it is appended to this
+    // vector, so that it can be sent from where it is.
     std::vector<Loan>* loans = nullptr;
   };
   using AppendItem = std::function<void(std::size_t item, Output out)>;

@@ -22,8 +22,8 @@ class MessageLite;
 
 namespace whitewater::api {
 
-// The limits on the size of a request in protobuf encoding. A proposal may have etcd's default for --max-request-bytes,
-// unless an option changes the limit. A gRPC message may be 512 KiB larger.
+// The limits on the size of a request in protobuf encoding. The default limit for a write is the same as etcd's default
+// for --max-request-bytes. The limit for a gRPC message is 512 KiB higher than that for a write.
 inline constexpr std::size_t proposal_bytes_max = 1'572'864;
 [[nodiscard]] constexpr std::size_t message_bytes_for(std::size_t max_request_bytes) {
   return std::max(max_request_bytes, proposal_bytes_max) + 512 * 1024;

@@ -40,8 +40,9 @@ struct MessagePart {
 };
 [[nodiscard]] MessagePart part_of(const Response& response);
 
-// Appends the protobuf encoding of the response to `out`. A KV response puts its own revision into the header. For an
-// Encoded response, an all-zero header is omitted, because etcd sends some responses without a header.
+// Appends the protobuf encoding of `header` and `response` to `out`. A response of the KV service, such as
+// kv::PutResponse, replaces `header.revision` with its `header_revision`. If the response is of type Encoded and
+// `header` is all zero, the header is omitted, because etcd sends some responses without one.
 void append_response(const ResponseHeader& header, const Response& response, std::string& out);
 // Returns an Outline that produces the same bytes as append_response(), piece by piece.
 [[nodiscard]] Outline outline_of(const ResponseHeader& header, const Response& response);

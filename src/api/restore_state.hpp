@@ -21,8 +21,8 @@ struct RestoreState {
   enum class Phase : std::uint8_t { not_waiting, waiting, restored, member };
   Phase phase = Phase::not_waiting;
   std::string origin;  // The hash that identifies the restored data.
-  // The number of initial members that this member waits for, or zero if no number is configured. With the query
-  // "founders=1", the response contains only this number.
+  // The number of initial members that must be present before this member bootstraps a cluster, or zero if no number is
+  // configured. `GET /whitewater/restore?founders=1` returns only this number.
   std::uint64_t founders = 0;
 };
 

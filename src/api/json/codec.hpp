@@ -42,7 +42,8 @@ class JsonEncoder {
   // Consumes and encodes bytes from `piece` until it is empty or text() has grown to about `text_bytes_max`. A piece
   // must end either between two fields, at any depth, or directly after the length of a field.
   void add(std::string_view& piece, std::size_t text_bytes_max = std::numeric_limits<std::size_t>::max());
-  // Adds one value, which is already in JSON, to a field of the outermost message. Call it only between two pieces.
+  // Adds one value, which is already in JSON, to a field of the outermost message. The protobuf bytes passed to add()
+  // so far must end after a complete top-level field.
   void add_text(const FieldType& field, std::string_view json);
   // Completes the JSON text. Call it after the last piece.
   void end();

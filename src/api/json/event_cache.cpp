@@ -9,8 +9,8 @@
 namespace whitewater::api {
 namespace {
 
-// The estimated memory of an entry apart from its text. It covers the map's node and the event's allocation, which the
-// weak pointer keeps from being freed.
+// The estimated memory of one cache entry, not counting its JSON text. It covers the hash map node and the memory block
+// of the watch event, which stays allocated as long as the entry holds a weak_ptr to it.
 constexpr std::size_t entry_overhead_bytes = 384;
 
 }  // namespace

@@ -23,7 +23,8 @@ class JsonEventCache {
 
   JsonEventCache();
 
-  // Returns the field `events` of WatchResponse. Each cached text is one element of that list.
+  // Returns the descriptor of the repeated field `WatchResponse.events`. text_of() returns the JSON of one element of
+  // that field.
   [[nodiscard]] const FieldType& field() const { return field_; }
   // Returns the JSON of the event, which is valid until the next call. `previous` is the pair that the event replaced,
   // or null.
@@ -32,7 +33,8 @@ class JsonEventCache {
 
  private:
   struct Entry {
-    // Detects a stale entry. After the event has been destroyed, another event may have the same address.
+    // The watch event whose JSON is cached. The cache is keyed by the event's address, which a new event may reuse. If
+    // this pointer has expired, the cached JSON therefore belongs to an earlier event.
     std::weak_ptr<const HeldEvent> event;
     // The event's JSON without and with its previous pair. Each text is empty until it is first requested.
     std::array<std::string, 2> texts;
