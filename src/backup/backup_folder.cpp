@@ -116,8 +116,9 @@ void BackupFolder::append(Time now, const Increment& increment, std::string_view
     open_->append(frame_increment(now, encoded));
     if (!increment.has_more) open_->sync();
   } catch (const base::FatalError&) {
-    // Record the state after the failed write. Otherwise the torn end would look like a change by another process,
-    // which would block the deletion of expired files.
+    // Record the file's new size and modification time, because the failed write may have appended some bytes.
+    // Otherwise check_untouched() would blame another process for them, and would refuse to let expired files be
+    // deleted.
     note(open_name_);
     throw;
   }
@@ -143,8 +144,8 @@ void BackupFolder::add_full(OutputFile& part, const BackupFile& full) {
   note(full);
 }
 
-// Moves the oldest files first. If the process stops halfway, the folder's history still ends at `end`, and the next
-// start moves the remaining files.
+// Moves the backup files of the cluster `end.cluster` into a subfolder, oldest first. If the process stops halfway, the
+// newest file is still in place, so the next start sees the same `end` and moves the remaining files.
 std::string BackupFolder::set_aside(const Cursor& end) {
   std::string aside = directory_.name() + "/" + aside_name(end);
   (void)lock_folder(aside);
@@ -161,7 +162,8 @@ std::string BackupFolder::set_aside(const Cursor& end) {
 std::size_t BackupFolder::delete_expired(const Retention& retention) {
   const std::vector<BackupFile> expired = catalog().expired(retention);
   if (expired.empty()) return 0;
-  // Check the files again before deleting any, because another process may have just damaged the verified snapshot.
+  // Expired files may be deleted only while a newer snapshot is known to be intact. Check that no other process has
+  // changed the backup files since that snapshot was verified.
   check_untouched();
   std::size_t deleted = 0;
   for (const BackupFile& file : expired) {

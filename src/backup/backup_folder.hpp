@@ -32,22 +32,23 @@ class BackupFolder {
   // Throws Interference if the names, sizes or modification times of the files show that another process has changed
   // them. The functions that write can throw it too.
   void check_untouched() const;
-  // Accepts the folder's current contents as the new baseline, and recreates the folder if it was deleted. Throws if
-  // the folder's volume is no longer mounted.
+  // Records the current size and modification time of each backup file, so that check_untouched() reports only later
+  // changes. Recreates the backup folder if it was deleted, but throws if its volume is no longer mounted.
   void reopen();
   // Closes the files that an earlier run or a failed write left open, and truncates their torn ends. Returns the cursor
   // at which the newest backup ends, or an all-zero cursor if the folder holds no backup.
   [[nodiscard]] Cursor recover();
 
-  // Appends an increment to the open file. `encoded` must be the encoding of `increment`. The increment is durable on
-  // return, unless its `has_more` is set.
+  // Appends a batch of changes to the backup's current `.open` file, which is created if necessary. `encoded` must be
+  // the encoding of `increment`. The batch is durable on return, unless `increment.has_more` is set.
   void append(Time now, const Increment& increment, std::string_view encoded);
   // Closes the open file if it has reached its age or size limit. A program that copies the folder can use only closed
   // files.
   void maybe_close(Time now);
   void close();
   void add_full(OutputFile& part, const BackupFile& full);
-  // Moves the closed files of the cluster whose history ends at `end` into a subfolder. Returns the subfolder's path.
+  // Moves all backup files of the cluster `end.cluster` into a subfolder, and returns the subfolder's path. `end` is
+  // the last position that these files cover. Call close() first.
   std::string set_aside(const Cursor& end);
   // Deletes the files that the retention no longer requires, and returns how many were deleted.
   std::size_t delete_expired(const Retention& retention);

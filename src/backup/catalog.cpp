@@ -120,7 +120,8 @@ std::string aside_name(const Cursor& end) {
   return fmt::format("{}{:016x}-i{}", aside_prefix, end.cluster.value, end.index.value);
 }
 
-// Checks only the prefix and the cluster id, so that a copy of such a folder with another suffix is recognized too.
+// Returns whether `name` is that of a subfolder for an abandoned cluster history (see aside_name()). Only the prefix
+// and the cluster id are checked, so that a copy with another suffix is recognized too.
 bool is_aside_name(std::string_view name) {
   if (!name.starts_with(aside_prefix)) return false;
   TextScanner in(name.substr(aside_prefix.size()));
@@ -187,8 +188,8 @@ std::vector<BackupFile> Catalog::changes_after(const BackupFile& full) const {
   std::vector<BackupFile> changes;
   for (const BackupFile& file : files_) {
     if (file.kind == BackupFile::Kind::full || file.at.cluster != full.at.cluster) continue;
-    // Drop the earlier files only if this file's revision is strictly lower than the snapshot's. A file may begin
-    // partway through the revision after the one in its name.
+    // If this file begins before the snapshot `full`, the files before it are not needed. Equal revisions do not prove
+    // that, because a file named after revision R may begin partway through revision R+1.
     if (file.at.revision() < full.at.revision() && file.at.index <= full.at.index) changes.clear();
     changes.push_back(file);
   }

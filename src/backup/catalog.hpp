@@ -20,7 +20,8 @@ struct BackupFile {
   enum class Kind : std::uint8_t { full, changes, open };
   Kind kind = Kind::full;
   Time time;
-  // The point in the history that the file's name states. It is always at the end of a revision.
+  // The position in the cluster's history at which this backup file was taken (for a snapshot) or begins (for a file of
+  // changes). It is parsed from the file name, so it is always rounded down to a complete revision.
   Cursor at;
   bool operator==(const BackupFile&) const = default;
 
@@ -56,7 +57,8 @@ class Catalog {
 
   // Returns all files, grouped by cluster. Each cluster's files are in the order of its history.
   [[nodiscard]] const std::vector<BackupFile>& files() const { return files_; }
-  // Returns all clusters that have files, sorted by the time of their last file.
+  // Returns the ids of all clusters that have at least one file in the backup folder, sorted by the time of each
+  // cluster's last file.
   [[nodiscard]] std::vector<base::ClusterId> all_clusters() const;
   // Returns the clusters that have a full snapshot, in the order of all_clusters().
   [[nodiscard]] std::vector<base::ClusterId> clusters() const;
@@ -67,9 +69,9 @@ class Catalog {
   [[nodiscard]] const BackupFile& first(base::ClusterId cluster) const;
   [[nodiscard]] const BackupFile& last(base::ClusterId cluster) const;
 
-  // Returns the files that are not needed to restore any moment within the period `retention.keep`, oldest first. The
-  // last state of an earlier cluster is kept until the cluster of the verified snapshot has exceeded its revision,
-  // because the newer cluster may have been started empty by mistake.
+  // Returns the backup files that are not needed to restore any moment within the period `retention.keep`, oldest
+  // first. If the folder also holds the backup of an earlier cluster, its last state is kept until the current cluster
+  // has reached a higher revision. The current cluster may have been started empty by mistake.
   [[nodiscard]] std::vector<BackupFile> expired(const Retention& retention) const;
 
  private:

@@ -18,9 +18,9 @@ std::unique_ptr<Input> open_listed(const InputFolder& folder, BackupFile file) {
   return folder.open(file.name());
 }
 
-// Visits the increments that contain changes beyond `known`, until `step` returns false. Returns a description of the
-// gap or damage that ends the iteration earlier, if any. A damaged file is ignored if other files contain the same
-// changes.
+// Calls `step` for each batch of changes in `files` that extends beyond the position `known`, until `step` returns
+// false. Returns an error message if missing changes or a damaged file end the iteration earlier. A damaged file is
+// ignored if other files contain the same changes.
 std::string follow(const InputFolder& folder, const std::vector<BackupFile>& files, Cursor known, const Step& step) {
   std::string damage;
   std::string obstacle;
@@ -80,7 +80,8 @@ Reach reach_of(const InputFolder& folder, const Catalog& catalog, const BackupFi
     return revision == increment.to.revision();
   };
   reach.obstacle = follow(folder, catalog.changes_after(full), full.at, step);
-  // If a later snapshot lies beyond the end of the increments, the changes in between are missing from the folder.
+  // The backup's last file may be a full snapshot that is newer than the last change that could be replayed. In that
+  // case the changes in between are missing from the backup.
   const BackupFile& last = catalog.last(full.at.cluster);
   const bool is_short = last.kind == BackupFile::Kind::full && goal.is_after(last) && !reach.end.covers(last.at);
   if (reach.obstacle.empty() && is_short) reach.obstacle = "changes are missing before " + last.name();

@@ -13,21 +13,26 @@ namespace whitewater::backup {
 
 // A target point in the history of one cluster. If neither field is set, the target is the end of the history.
 struct Goal {
-  // If set, the target is the last state at this revision, just before the next revision was created.
+  // If set, the backup is replayed up to this revision. That includes the lease and auth changes that were made before
+  // the next revision, because they create no revision themselves.
   std::optional<kv::Revision> revision{};
   std::optional<Cursor> cursor{};
 
-  // Returns whether this goal is at or after the snapshot `full`, so that a chain from that snapshot may reach it.
+  // Returns whether the restore target is at or after the snapshot `full`. Only then can it be reached by replaying
+  // changes on top of that snapshot.
   [[nodiscard]] bool is_after(const BackupFile& full) const;
 };
 
-// Describes how close to a Goal the increments after a full snapshot get.
+// The result of replaying a backup's changes on top of a full snapshot: the position that the replay reaches, which may
+// fall short of the restore target.
 struct Reach {
   Cursor end;
-  Time time;  // The time at which the backup received the state at `end`.
+  // The wall-clock time at which the backup process received the changes that lead up to the position `end`.
+  Time time;
   kv::Revision compacted = -1;
   std::uint64_t size_bytes = 0;
-  // A description of the gap or damage that ends the chain early, or empty if nothing does.
+  // A description of the missing or damaged backup file that stops the replay before the restore target. Empty if there
+  // is no such file.
   std::string obstacle;
 };
 [[nodiscard]] Reach reach_of(const InputFolder& folder, const Catalog& catalog, const BackupFile& full, Goal goal);
@@ -35,8 +40,8 @@ struct Reach {
 // Throws base::FatalError (corrupt) with a message that consists of the folder's name followed by `what`.
 [[noreturn]] void refuse_folder(const InputFolder& folder, const std::string& what);
 
-// Visits the increments of a file from the catalog until `visit` returns false. If damage ends the iteration earlier,
-// returns a description of the damage. Otherwise it returns an empty string.
+// Calls `visit` for each batch of changes in the backup file `file`, until `visit` returns false. Returns an error
+// message if the file is missing or damaged before that point, and an empty string otherwise.
 [[nodiscard]] std::string read_changes(const InputFolder& folder, const BackupFile& file,
                                        const std::function<bool(Time, const Increment&)>& visit);
 
@@ -64,8 +69,9 @@ class Chain final : public History {
   kv::Revision read(const Visit& visit) const override;
 
  private:
-  // Visits each increment of the chain. `known` is the cursor up to which the snapshot and the earlier increments have
-  // already supplied the changes.
+  // Calls `visit` for each batch of changes that follows the full snapshot, up to the restore target. Batches may
+  // overlap, so `known` is the position up to which the snapshot and the earlier batches have already supplied all
+  // changes.
   void replay(const std::function<void(const Cursor& known, const Increment&)>& visit) const;
 
   const InputFolder& folder_;

@@ -52,7 +52,8 @@ base::ClusterId cluster_with(const InputFolder& folder, const Catalog& catalog,
   if (starts.empty()) refuse_too_early(folder, catalog, clusters);
   if (starts.size() == 1) return starts.back().at.cluster;
   const BackupFile nearest = std::ranges::max(starts, {}, [](const BackupFile& full) { return full.at.revision(); });
-  // Keep every cluster that reached the revision as a candidate, even if its backup no longer contains that revision.
+  // Rule out the clusters that never reached `revision`. A cluster that did reach it remains a possible meaning of
+  // --revision, even if its backup has a gap there.
   std::erase_if(starts, [&](const BackupFile& full) {
     return catalog.last(full.at.cluster).at.revision() < revision &&
            reach_of(folder, catalog, full, {revision}).end.revision() < revision;

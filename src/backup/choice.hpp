@@ -14,7 +14,8 @@ namespace whitewater::backup {
 
 // The state that the user wants to restore. If no field is set, it is the newest state.
 struct Target {
-  // Selects the last state at this revision, just before the next revision was created.
+  // The revision to restore. The restore includes the lease and auth changes that were made before the next revision,
+  // because they create no revision themselves.
   std::optional<kv::Revision> revision{};
   // Selects the newest state that the backup had received by this time.
   std::optional<Time> time{};

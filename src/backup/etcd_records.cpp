@@ -126,8 +126,9 @@ std::optional<kv::User> decode_etcd_user(std::string_view value) {
   };
   if (!base::for_each_field(value, read_user) || !base::for_each_field(options, read_options) || user.name.empty())
     return std::nullopt;
-  // The store treats a user with an empty hash as one who was created without a password. Any other user whose hash is
-  // empty gets the hash "*", which matches no password, but which a password change can replace.
+  // In Whitewater's store, an empty hash means that the user was created with the no-password option. An etcd user can
+  // have an empty hash without that option. Such a user gets the hash "*", which matches no password but still allows a
+  // password change.
   if (has_no_password) user.password_hash.clear();
   if (!has_no_password && user.password_hash.empty()) user.password_hash = "*";
   return user;

@@ -74,7 +74,8 @@ bool take_record(std::string_view record, std::uint32_t& checksum, WalSummary& s
     if (field.number == 2) stated = field.integer;
     if (field.number == 3) data = field.bytes;
   });
-  // Take the initial CRC from the first file, because the files before it may have been deleted.
+  // The CRC runs across all WAL files, but etcd deletes old ones, so it cannot be recomputed from the beginning. Start
+  // from the value that the oldest remaining file states.
   if (type == WalType::checksum && checksum == 0) checksum = static_cast<std::uint32_t>(stated);
   checksum = base::crc32c(data, checksum);
   if (!is_message || checksum != stated) return false;

@@ -11,11 +11,11 @@ namespace {
 constexpr std::uint64_t never_verified = UINT64_MAX;
 constexpr std::size_t frame_sum_bytes = 4;
 constexpr std::size_t frame_header_bytes = frame_sum_bytes + 8 + 4;
-// The limit on the size of an increment in a file. It allows for the usual amount of records, one more record of the
-// largest size, and the store's entire journal of lease and auth changes.
+// The size limit for one batch of changes in a backup file. It leaves room for a full batch of key records, one more
+// record of the maximum size, and all lease and auth changes that a member keeps in memory.
 constexpr std::size_t increment_bytes_max = 32UL << 20;
-// Each record counts as this many extra bytes towards an increment's size limit. Thousands of tiny records then block
-// the event loop no longer than a few large ones.
+// A member builds each batch of changes for a backup on its event loop, and stops at a size limit. Each record counts
+// as this many extra bytes, so that thousands of tiny records block the loop no longer than a few large ones.
 constexpr std::size_t record_work_bytes = 256;
 
 void put_position(base::ByteWriter& writer, kv::RecordId id) {

@@ -40,7 +40,8 @@ using Time = std::chrono::sys_time<std::chrono::milliseconds>;
 // users and roles change without a new revision, so their changes are tracked by the Raft log index.
 struct Cursor {
   base::ClusterId cluster;
-  // The id of the last record received. If its sub is kv::record_sub_meta, the cursor is at the end of that revision.
+  // The id (main and sub revision) of the last key record that the backup has received. The sub revision
+  // kv::record_sub_meta means that it has received all records of that main revision.
   kv::RecordId position;
   base::Index index;
   bool operator==(const Cursor&) const = default;
@@ -61,10 +62,12 @@ struct Question {
   std::optional<std::chrono::milliseconds> verified_age;
 };
 [[nodiscard]] std::string encode(const Question& question);
-// Decodes a backup's request for an increment. Fails with `malformed` or `unsupported_version`.
+// Decodes the request in which `whitewater backup` asks a member for the next batch of changes. Fails with `malformed`
+// or `unsupported_version`.
 [[nodiscard]] base::Result<Question> decode_question(std::string_view bytes);
 
-// A decoded increment. Its records point into the bytes that it was decoded from.
+// A decoded batch of changes that a member has sent to a continuous backup. Its records point into the bytes that it
+// was decoded from.
 struct Increment {
   Cursor from;
   Cursor to;
@@ -73,24 +76,25 @@ struct Increment {
   std::vector<kv::RecordWrite> records;
   std::vector<kv::TableChange> table_changes;
 };
-// Decodes an increment. Fails with `malformed` or `unsupported_version`.
+// Decodes one batch of changes of a continuous backup. Fails with `malformed` or `unsupported_version`.
 [[nodiscard]] base::Result<Increment> decode_increment(std::string_view bytes);
 
 // The reason why a store cannot provide the changes after a cursor.
 struct Gap {
   std::string reason;
 };
-// Returns the encoded increment after `cursor`, with up to about `bytes_max` of records, or a Gap if the store cannot
-// provide it. It runs on the store's thread and does a bounded amount of work.
+// Returns the store's changes after `cursor` as one encoded batch, with up to about `bytes_max` of records, or a Gap if
+// the store cannot provide them. It runs on the store's thread and does a bounded amount of work.
 [[nodiscard]] std::variant<std::string, Gap> make_increment(const kv::Store& store, base::ClusterId cluster,
                                                             Cursor cursor, std::size_t bytes_max);
 
-// Returns an encoded increment without changes, which begins and ends at `at`.
+// Returns an encoded batch that contains no changes, and begins and ends at the position `at`. A backup stores it to
+// record that the cluster was idle.
 [[nodiscard]] std::string empty_increment(const Cursor& at);
 
 [[nodiscard]] std::string frame_increment(Time time, std::string_view encoded);
-// Visits the increments of a file until `visit` returns false or an increment is damaged. Returns the offset of the
-// increment at which it stopped, or the file's size if it visited them all.
+// Calls `visit` for each batch of changes in a backup file, until `visit` returns false or a batch is damaged. Returns
+// the offset of the batch at which it stopped, or the file's size if it visited them all.
 std::uint64_t for_each_increment(const Input& file, const std::function<bool(Time, const Increment&)>& visit);
 
 }  // namespace whitewater::backup

@@ -22,9 +22,9 @@ namespace {
 
 constexpr std::string_view origin_prefix = "restored ";
 constexpr std::string_view origin_limit_word = " after ";
-// These two constants convert the time of the bootstrap into a revision. Until 2056 the revisions have at most 14
-// digits, which Lua and JavaScript still print exactly. All initial members must compute the same revision, so neither
-// constant may ever change.
+// A restored cluster must start above every revision that clients have seen, so these two constants derive its first
+// revision from the time of its bootstrap. Until 2056 the result has at most 14 digits, which Lua and JavaScript still
+// print exactly. All initial members must compute the same revision, so neither constant may ever change.
 constexpr std::int64_t revision_epoch_unix_s = 1'735'689'600;  // This is 2025-01-01 at 00:00 UTC.
 constexpr kv::Revision revisions_per_second = 100'000;
 constexpr std::size_t origin_hash_bytes = 12;
@@ -93,8 +93,9 @@ Restore::Restore(const History& history, RestoreOptions options, Progress progre
   meta_.compacted = history.compacted();
   std::string limit;
   if (options.bump != 0) {
-    // Move the revision by a whole number of bumps. Members that read the folder of a running backup at slightly
-    // different times then arrive at the same revision.
+    // Raise the revision by a multiple of `options.bump`, not by an exact distance from `options.seen`. `seen` keeps
+    // growing while the backup runs, and members that restore at slightly different times must still get the same
+    // revision.
     const kv::Revision later = std::max<kv::Revision>(options.seen - saved, 0);
     const kv::Revision bumps = 1 + (later + options.bump / 2) / options.bump;
     if (bumps > (revision_max - saved) / options.bump) refuse("cannot have its revision moved that far");
@@ -102,8 +103,9 @@ Restore::Restore(const History& history, RestoreOptions options, Progress progre
     if (options.follows_founding_time)
       limit = std::string(origin_limit_word) + std::to_string(bumps == 1 ? saved : meta_.current);
   }
-  // If the time of the bootstrap sets the revision, it may be lower than the bumped one. In that case, store the lease,
-  // auth and quota records at the backup's revision.
+  // Lease, auth and quota records must not be stored above the store's current revision. If `limit` is set, the
+  // bootstrap later replaces `meta_.current` with a revision derived from the clock, which may be lower. Use the
+  // backup's last revision in that case.
   tables_revision_ = limit.empty() ? meta_.current : saved;
   meta_.compaction_finished = meta_.compacted;
   check_sizes(survey);

@@ -7,10 +7,13 @@
 // The stream consists of frames, each with a u8 kind and a blob. One header frame (1) is followed by the chunks (2) and
 // by the total (3), which holds the u64 record count and the u32 checksum.
 //
-// The new store has applied entry 1, which represents the bootstrap of its cluster. Until the bootstrap it has no
-// configuration, so that field holds its origin instead: "restored " and a hash of the content. " after REVISION" is
-// appended if the time of the bootstrap is to determine the revision. An earlier version treats this suffix as part of
-// the origin, so it never bootstraps a cluster together with members that understand the suffix.
+// The new store has applied entry 1, which represents the bootstrap of its cluster. It has no Raft configuration until
+// then, so the configuration field holds "restored " and a hash of the content, called the origin. Members bootstrap
+// together only if their origins are equal.
+//
+// By default, the restored cluster derives its first revision from the clock (revision_at_founding()). The field then
+// ends in " after REVISION", the revision that the result must exceed. An earlier version treats this suffix as part of
+// the origin, so it never bootstraps together with members that understand it.
 #pragma once
 
 #include <functional>
@@ -34,11 +37,12 @@ struct RestoreOptions {
   // The amount by which the revision is moved forward. All earlier revisions are then marked as compacted. Zero
   // preserves the revisions and the history.
   kv::Revision bump = 0;
-  // The newest revision that clients are known to have seen. `bump` is added repeatedly until the new revision is well
-  // above this one.
+  // The newest revision that clients of the old cluster are known to have seen. The restore adds `bump` to the backup's
+  // revision as often as is needed to get well above this value.
   kv::Revision seen = 0;
-  // Whether the final revision is derived from the time of the bootstrap (revision_at_founding()), with `bump` only as
-  // a fallback. A fixed bump would give two restores of the same backup the same revisions.
+  // Whether the restored cluster derives its first revision from the time at which it is bootstrapped
+  // (revision_at_founding()). Adding `bump` to the backup's revision is then only a fallback for a wrong clock. With
+  // `bump` alone, two restores of the same backup would reuse the same revisions.
   bool follows_founding_time = false;
 };
 
@@ -72,7 +76,8 @@ class Restore {
   Restore(const History& history, RestoreOptions options, Progress progress);
 
   [[nodiscard]] const RestoreSummary& summary() const { return summary_; }
-  // Runs the second pass, which calls `take` with each frame of the restored store in order.
+  // Reads the backup again and produces the restored store as a byte stream. It calls `take` with the stream's header,
+  // with each chunk of records, and with the final checksum.
   void write(const std::function<void(std::string_view)>& take) const;
 
  private:
@@ -87,7 +92,8 @@ class Restore {
   Progress progress_;
   RestoreSummary summary_;
   kv::StoreMeta meta_;
-  // The main revision in the record ids of the leases, users, roles and quotas.
+  // The revision under which the restored store files its leases, users, roles and quotas. Like keys, they are stored
+  // as records whose ids begin with a revision.
   kv::Revision tables_revision_ = 1;
   // The ids of the records that the compaction has made obsolete, in ascending order.
   std::vector<kv::RecordId> obsolete_;

@@ -95,8 +95,8 @@ std::optional<BoltMeta> SnapshotExport::write_some() {
       break;
     case Stage::rest:
       write_rest();
-      // Derive the transaction id from the applied index, so that a later state has a higher id, as in etcd. bbolt's
-      // own files start at 2.
+      // Derive bbolt's transaction id from the applied index, so that a later state has a higher id, as in etcd. Add
+      // `meta_pages` (2), because a new bbolt file uses the ids 0 and 1 for its two meta pages.
       return writer.finish(meta_.applied.value + meta_pages);
   }
   return std::nullopt;

@@ -25,7 +25,8 @@ class SnapshotExport {
   [[nodiscard]] bool is_measured() const { return layout_.has_value(); }
   // Returns the number of bytes of the database that take() has not returned yet.
   [[nodiscard]] std::uint64_t remaining_bytes() const { return remaining_bytes_; }
-  // Runs one step of the second pass. Returns the next `bytes_max` bytes of the database, or fewer at its end.
+  // Generates and returns the next `bytes_max` bytes of the snapshot's bbolt database, or fewer at its end. Call it
+  // only once is_measured() is true.
   [[nodiscard]] std::string take(std::size_t bytes_max);
   // Returns the SHA-256 that ends the file. Call it once remaining_bytes() is zero.
   [[nodiscard]] std::string take_digest();
@@ -41,8 +42,8 @@ class SnapshotExport {
     std::optional<std::string> last_name;
   };
 
-  // Generates the next part of the file. Returns the file's meta record when the pass is complete, and nullopt before
-  // that.
+  // Generates the next pages of the snapshot's bbolt database. Returns bbolt's meta record once all pages have been
+  // generated, and nullopt before that.
   std::optional<BoltMeta> write_some();
   // Writes the next batch of key records. Returns true when all have been written.
   bool write_keys();

@@ -69,8 +69,9 @@ void SnapshotFile::check_digest(const Progress& progress) const {
 void SnapshotFile::read_marks() {
   bolt_->for_each(bucket::meta, [&](std::string_view key, std::string_view value) {
     if (key == applied_index_key) applied_ = base::Index(from_big_endian(value).value_or(0));
-    // Ignore the provenance if the file lists members, which only etcd's files do. An etcd that was restored from a
-    // Whitewater snapshot still holds the provenance of that snapshot.
+    // `provenance_key` records which Whitewater cluster saved a snapshot, and when. An etcd that was restored from such
+    // a snapshot copies the outdated key into its own snapshots. So ignore the key if the file lists members, which
+    // only etcd's files do.
     if (key == provenance_key && members().empty()) provenance_ = decode_provenance(value);
     if (key == "storageVersion" && !is_known_storage_version(value)) {
       file_->refuse("is of an etcd after " + std::string(newest_storage_version) +

@@ -34,10 +34,11 @@ class SnapshotFile final : public History {
   // Returns which cluster saved the snapshot, and when. Returns nullopt for a file from etcd or from an earlier version
   // of Whitewater.
   [[nodiscard]] const std::optional<Provenance>& provenance() const { return provenance_; }
-  // Returns the ids of the members for which etcd has raised a CORRUPT alarm. The file does not record which member it
-  // was taken from.
+  // Returns the ids of the etcd members that had a CORRUPT alarm when this snapshot was taken. The snapshot may come
+  // from one of them, but it does not record which member wrote it.
   [[nodiscard]] std::vector<std::uint64_t> corrupt_members() const;
-  // Returns whether one of the file's CORRUPT alarms is the fence that a standby set when it took over from this etcd.
+  // Returns whether this snapshot comes from an etcd that a Whitewater standby cluster has taken over from. The standby
+  // blocks further writes to that etcd by raising a CORRUPT alarm for a made-up member id.
   [[nodiscard]] bool is_fenced() const;
   void check_no_corrupt_alarm() const;
 

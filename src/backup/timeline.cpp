@@ -7,16 +7,17 @@ namespace {
 
 constexpr std::size_t moments_max = 8;
 
-// Consumes a backup's snapshots and increments in the order of the history, and finds the states that were current at
-// the wanted time.
+// Finds the position in a cluster's history that its backup had reached at the wall-clock time `wanted`. It takes the
+// backup's full snapshots and batches of changes in the order of that history.
 class Timeline {
  public:
   Timeline(Time wanted, std::vector<BackupFile> fulls) : wanted_(wanted), fulls_(std::move(fulls)) {}
 
   void on_increment(const BackupFile& file, Time time, const Increment& increment) {
     for (; next_full_ < fulls_.size() && increment.to.covers(fulls_[next_full_].at); ++next_full_) {
-      // If the increments also contain a snapshot's state, use the snapshot's time only if the snapshot arrived first.
-      // Downloading a snapshot takes time, so the increments may have been earlier.
+      // This batch of changes reaches the revision of the full snapshot `full`, so the backup received that revision
+      // twice. Use the snapshot's timestamp only if it is the earlier one, which it may not be, because a snapshot
+      // takes time to download.
       const BackupFile& full = fulls_[next_full_];
       const bool is_bridged = continues(increment.from);
       const bool came_first = full.time <= time && (!last_ || last_->time <= full.time);

@@ -1,6 +1,6 @@
-// Finds the point in a cluster's history that its backup had reached at a given wall-clock time. The times in a backup
-// folder come from the backup's clock, which may have jumped, so only the order of the history is trusted. The search
-// reads all increments of the cluster, and does I/O only through InputFolder.
+// Finds the point in a cluster's history that its backup had reached at a given wall-clock time. The clock may have
+// jumped while the backup ran, so the backup's timestamps are not necessarily ascending. The search therefore reads all
+// of the cluster's changes in revision order. It does I/O only through InputFolder.
 #pragma once
 
 #include <optional>
@@ -11,20 +11,23 @@
 
 namespace whitewater::backup {
 
-// A backup that is keeping up records an increment at least this often, or records afterwards that nothing changed in
-// the meantime.
+// The longest interval between two timestamps in a backup that is still considered up to date. If the cluster is idle
+// for longer, the backup process writes an empty batch of changes to show that it was running.
 inline constexpr auto silence_max = std::chrono::seconds(2);
 
-// The last state that the backup had received by a given time, and what it received next.
+// The position in a cluster's history that its backup had reached at a requested wall-clock time, and the time and
+// revision of the changes that arrived next.
 struct Moment {
   Cursor at;
   Time time;
-  // The time at which the backup received the next state, or nullopt if the backup ends here.
+  // The time at which the backup received the first changes after the position `at`, or nullopt if the backup ends at
+  // `at`.
   std::optional<Time> next_time{};
   kv::Revision next_revision = 0;
-  // Whether it is known that nothing changed between `time` and `next_time`.
+  // Whether the backup shows that the cluster was idle from this point until the backup's next timestamp, `next_time`.
   bool is_quiet = false;
-  // A description of the gap or damage that follows this state, or empty if none does.
+  // An error message if the changes that follow the position `at` are missing from the backup or damaged. Empty
+  // otherwise.
   std::string obstacle{};
   // Whether the backup was lagging behind, because the member had more changes to send.
   bool is_behind = false;
@@ -39,8 +42,8 @@ struct Moments {
   // The states that match the requested time, up to a small limit. The list is empty if the backup begins after that
   // time.
   std::vector<Moment> found;
-  // Whether the backup's clock jumped back across the requested time, so that it showed that time more than once or
-  // skipped it.
+  // Whether the backup's clock jumped back from after the requested time to before it. The requested time then does not
+  // identify a single point in the backup.
   bool is_ambiguous = false;
 };
 [[nodiscard]] Moments moments_at(const InputFolder& folder, const Catalog& catalog, base::ClusterId cluster, Time time,
