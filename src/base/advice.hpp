@@ -1,6 +1,6 @@
 // This file holds the only permitted wording of the advice to wipe a member's disk; test/tools/test_advice.py detects
-// other wordings. The advice starts with a check for a healthy majority. A member that cannot use its disk does not
-// know what the other members hold, and they may be printing the same advice.
+// other wordings. The advice tells the operator to check for a healthy majority first. Several members may be printing
+// it at the same time, and wiping all their disks could destroy the last copy of the data.
 #pragma once
 
 namespace whitewater::base {

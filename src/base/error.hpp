@@ -39,7 +39,9 @@ enum class Errc {
   stale_incarnation,
   cancelled,
   connection_lost,  // The connection closed before a response arrived.
-  not_found,        // The name or record does not exist. From DNS, this is never taken to mean that there are no peers.
+  // The name or record does not exist. If a DNS lookup fails with this error, discovery does not conclude that there
+  // are no peers.
+  not_found,
   self_connection,  // The dialled address belongs to this member itself.
   // Another membership change is still uncommitted, or the leader has not yet committed an entry in its term. The
   // request can be retried.

@@ -7,8 +7,8 @@
 namespace whitewater::base {
 namespace {
 
-// The maximum cost that is charged for one item, in quanta. It limits how many rounds one item can make its flow wait,
-// and thus the work that front() does.
+// The maximum cost that is charged for one item, as a multiple of the cost allowed per round-robin turn. It limits how
+// many turns a connection has to skip after an expensive item, and thus how long front() loops.
 constexpr std::uint64_t charged_quanta_max = 256;
 
 }  // namespace
@@ -48,8 +48,9 @@ FairQueue::Node* FairQueue::pick(Round& round) {
       return connection;
     }
     node.unlink();
-    // A flow that has just become empty stays in the busy list for one round. Otherwise it could return as a new flow
-    // and get priority again and again.
+    // As in FQ-CoDel, a newly active ("sparse") connection or client is served first. When it runs empty, move it to
+    // the ordinary `busy` list instead of forgetting it. Otherwise it would count as new with each item, and could
+    // starve the others.
     if (is_in_debt || (is_sparse && !round.busy.empty())) {
       round.busy.push_back(node);
     } else {

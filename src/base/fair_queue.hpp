@@ -37,7 +37,9 @@ class FairQueue {
   FairQueue& operator=(const FairQueue&) = delete;
 
   void push(Flow flow, Item& item);
-  // has_flow() and flow_count() consider the flows that have queued items or had some in the last round.
+  // has_flow() returns whether the queue keeps state for a client's connection, and flow_count() for how many
+  // connections and clients it does. That state is dropped when the round robin reaches a connection or client and
+  // finds nothing queued.
   [[nodiscard]] bool has_flow(Flow flow) const { return nodes_.contains({flow.client, flow.connection}); }
   [[nodiscard]] std::size_t flow_count() const { return nodes_.size(); }
   // Returns the item to serve next without removing it, or nullptr if the queue is empty.
@@ -64,7 +66,8 @@ class FairQueue {
   };
 
   Node& node_in(Round& round, Key key);
-  // Returns the connection in `round` that is served next, or nullptr if no connection has items.
+  // Returns the connection whose queued item is to be served next, or nullptr if nothing is queued. `round` is a
+  // round-robin list of clients or connections.
   [[nodiscard]] Node* pick(Round& round);
 
   std::int64_t quantum_;

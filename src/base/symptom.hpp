@@ -15,8 +15,8 @@ struct SymptomRow {
   Symptom symptom;
   std::string_view name;  // The symptom's name in metrics and JSON.
   std::string_view text;  // A description that is printed after the member's name to form a sentence.
-  // Whether the symptom is still reported for a while after its cause has ended, because the member's own clients may
-  // be the cause.
+  // Whether the symptom is still reported for a while after it was last observed. The member's own clients may be the
+  // cause, so the symptom can vanish as soon as they are redirected, and would return with them.
   bool lingers;
 };
 

@@ -25,7 +25,7 @@ void TokenBucket::set_rate(std::uint64_t rate_bytes_per_s) {
 
 Duration TokenBucket::cost(std::size_t size_bytes) const {
   WW_ASSERT(size_bytes <= take_bytes_max);
-  // Round up, so that many small takes cannot exceed the rate.
+  // Round up, so that many small calls of take() cannot add up to more than the configured rate.
   return Duration((size_bytes * ns_per_s + rate_bytes_per_s_ - 1) / rate_bytes_per_s_);
 }
 
