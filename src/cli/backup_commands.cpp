@@ -103,7 +103,8 @@ int run_work(void (*work)(const BackupCommand&), const BackupCommand& command) {
   });
 }
 
-// Also in days, such as 7d.
+// Parses the value of `flag` as a duration of at least one second. Besides the usual units, it accepts days, as in
+// "7d".
 std::chrono::milliseconds read_period(const Line& line, std::string_view flag) {
   constexpr std::int64_t hours_a_day = 24;
   std::string text = line.text(flag);

@@ -21,9 +21,9 @@ namespace {
 constexpr std::chrono::milliseconds check_pause_min(50);
 constexpr std::chrono::milliseconds check_pause_max(1000);
 
-// Fetches the members' reports, and also starts the check if `begins` is set. Tries the endpoints in turn, each with
-// the full timeout, and moves the one that answers to the front of `target`. Starting a check twice is harmless, so the
-// request fails over to the next endpoint like a read.
+// Fetches every member's progress and findings for `whitewater check`. If `begins` is set, it first tells the members
+// to start verifying their data. That is harmless to repeat, so the endpoints are tried in turn, each with the full
+// timeout. The endpoint that answers moves to the front of `target`.
 client::Outcome ask_for_reports(client::Target& target, bool begins) {
   const std::string path(status::check_path);
   const client::Request request{.path = path, .body = begins ? "{}" : "", .path_beside = begins ? "" : path};

@@ -13,8 +13,8 @@ bool is_pass_over(const repair::PassReport& pass, const repair::PassReport& begu
   return pass.number > begun.number || (pass.number == begun.number && !pass.is_running);
 }
 
-// Returns whether the member has restarted between two reports. The new process may already have reached the same pass
-// number, so the total of bytes read is compared too.
+// Returns whether a member has restarted between two reports on its scans of its data. Both the count of scans and the
+// total of bytes read start at zero in a new process. The count alone may have caught up already, so both are compared.
 bool is_of_new_process(const repair::PassReport& pass, const repair::PassReport& before) {
   return pass.number < before.number || pass.read_bytes_total < before.read_bytes_total;
 }
@@ -119,8 +119,9 @@ void CheckFsm::on_report(const repair::Report& report, Course& course, CheckedMe
     member.result = CheckResult::damaged;
     member.text = status::damage_text(report) + ". Next: " + status::damage_step(report);
   } else if (course.was_damaged && !course.was_mended) {
-    // The member reported damage and now reports none, without a repair. Either a disagreement between members was
-    // settled in its favour, or it restarted. In both cases its scrub and comparison did not finish.
+    // The member reported damage earlier and now reports none, although it has repaired nothing. Either it has
+    // restarted, or its data differed from another member's and proved to be the correct copy. Both events interrupt
+    // the verification of its data, so there is no result.
     member.result = CheckResult::unchecked;
     member.text = "reports no damage any more, and no repair: run the command again. It had found: " + course.damage;
   } else if (course.was_damaged) {

@@ -47,8 +47,8 @@ class CheckFsm {
 
  private:
   struct Course {
-    // The member's report at the start of the check. Its pass numbers identify the scrub and the comparison to wait
-    // for.
+    // The member's report when `whitewater check` began. It holds the sequence numbers of the two scans to wait for:
+    // the checksum scrub, and the comparison with the other members.
     repair::Report first;
     repair::Report last;
     Clock::time_point heard_at;
@@ -56,8 +56,8 @@ class CheckFsm {
     bool was_damaged = false;
     bool was_mended = false;
     std::string damage;
-    // The result of the member's scrub and comparison passes. Once they have ended, later passes or restarts do not
-    // change this value.
+    // The combined result of the member's checksum scrub and its comparison with the other members. Once the value is
+    // no longer `running` it is final, even if the member restarts or scans its data again.
     CheckResult passes = CheckResult::running;
   };
 

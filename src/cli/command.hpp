@@ -39,10 +39,11 @@ struct CliExit {
 };
 struct EtcdctlExit {
   enum : int {
-    error = 1,        // The request was refused or got no response, or a flag does not exist.
-    connection = 2,   // `lease timetolive`, `lease list` or `lease keep-alive` was refused or got no response.
-    input = 3,        // The text on standard input is invalid.
-    feature = 4,      // A flag has an unknown value.
+    error = 1,       // The request was refused or got no response, or a flag does not exist.
+    connection = 2,  // `lease timetolive`, `lease list` or `lease keep-alive` was refused or got no response.
+    input = 3,       // The text on standard input is invalid.
+    // A command-line flag, such as --write-out, has a value that the command does not support.
+    feature = 4,
     interrupted = 5,  // The server cancelled the watch.
     usage = 128,      // The arguments are invalid.
   };

@@ -13,7 +13,8 @@ namespace whitewater::cli {
 
 struct Completion {
   std::string word;
-  std::string help;  // A one-line description of the word.
+  // A one-line description that the shell may show next to this completion.
+  std::string help;
 };
 
 // Returns the completions of the last element of `words`, which may be an empty string. `words` does not include the

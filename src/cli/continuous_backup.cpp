@@ -63,10 +63,12 @@ class ContinuousBackup {
   Cursor cursor_;
   Cursor before_gap_;
   std::optional<Clock::time_point> up_to_date_at_;  // The backup contains every change that was made before this time.
-  // The backup contained every change made before this time, and the folder was found to be intact afterwards.
+  // The latest time up to which the backup is known to be restorable: it contains every earlier change, and its files
+  // were found intact afterwards.
   std::optional<Clock::time_point> verified_at_;
   Clock::time_point appended_at_;
-  // The time until which the cluster had no changes, if that is not yet recorded in the folder.
+  // If the cluster has been idle, the last time at which it was seen to have no new changes. It is unset once that time
+  // has been written to the backup.
   std::optional<backup::Time> quiet_until_;
   Clock::time_point next_look_;
   Clock::time_point next_write_;
@@ -81,8 +83,8 @@ void ContinuousBackup::resume() {
   if (need_ == Need::reopen) folder_.reopen();
   const Cursor end = folder_.recover();
   if (need_ == Need::reopen) keeper_.on_reopened(end);
-  // Start a new chain of increments only if the folder lost changes. After a mere failed write the folder still reaches
-  // the cursor, so the earlier verification remains valid.
+  // If the backup's files now end before `cursor_`, the position that this process had reached, then changes were lost
+  // and the backup must be verified again. A mere failed write loses nothing, so the backup then stays verified.
   if (!end.covers(cursor_)) keeper_.on_new_chain(end);
   cursor_ = end;
   up_to_date_at_.reset();
@@ -142,8 +144,8 @@ bool ContinuousBackup::take(const std::string& encoded, Clock::time_point asked_
 }
 
 void ContinuousBackup::prepare_chain(const Cursor& first) {
-  // Refuse to follow an empty new cluster if the folder holds the backup of another one. The new cluster may have been
-  // bootstrapped empty by mistake, when a restore was intended.
+  // Refuse to back up a new, empty cluster into a folder that holds the backup of another cluster. The new cluster may
+  // have been bootstrapped empty by mistake, when a restore was intended.
   const std::vector<base::ClusterId> known = folder_.catalog().clusters();
   if (first.revision() == 1 && !known.empty() && std::ranges::count(known, first.cluster) == 0) {
     throw FatalError(

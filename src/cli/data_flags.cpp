@@ -137,7 +137,8 @@ etcdserverpb::RequestOp request_of_words(const Words& words) {
   if (verb != "put" && verb != "get" && verb != "del") throw WrongLine{"a request is put, get or del"};
   const Command row = verb == "put" ? put_row() : verb == "get" ? get_row() : del_row();
   Line line = parse_arguments(row, std::span(words).subspan(1));
-  // The input of a transaction is written deliberately, so RANGE_END needs no confirmation by --range there.
+  // On the command line, a RANGE_END argument needs --range, because a stray word could otherwise select many keys. The
+  // operations in the input of `txn` do not need that flag.
   line.values["--range"].is_on = true;
   etcdserverpb::RequestOp request;
   if (verb == "put") *request.mutable_request_put() = put_request_of(line);

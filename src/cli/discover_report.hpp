@@ -42,7 +42,8 @@ struct DiscoverView {
   std::string place;       // A description of where the method looked for peers.
   discovery::PeerSet set;
   boost::system::error_code error;  // The error of the latest attempt, if no attempt has returned a result.
-  std::vector<std::string> notes;   // The messages that the peer source reported during the lookup.
+  // The messages that this discovery method logged while it was looking for peers.
+  std::vector<std::string> notes;
 };
 
 // Returns the peers that were actually discovered, not guessed, and that are not terminating. Only these count for

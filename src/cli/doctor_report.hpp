@@ -29,9 +29,9 @@ struct Silence {
 
 // Parses a member's response to `doctor`. Returns nullopt if the body is not such a report.
 [[nodiscard]] std::optional<DoctorReport> parse_doctor(std::string endpoint, std::string_view body);
-// Returns the report for a member that does not answer. If `endpoint` is on this machine or in this pod, the report
-// also describes how a member would behave with this process's environment. `place` is where that member would look for
-// peers.
+// Returns the `doctor` report for an endpoint that does not answer. If `endpoint` is on this machine or in this pod,
+// the report also describes the local server options (`loaded`). `place` says where a server with these options would
+// look for peers.
 [[nodiscard]] DoctorReport report_of_silence(const base::HostPort& endpoint, const Silence& silence,
                                              const options::LoadedOptions& loaded, const std::string& place);
 

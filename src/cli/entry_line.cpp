@@ -244,7 +244,8 @@ struct CommandFields {
     out.end();
   }
 
-  // Only the numbers of records are written, because the mirrored records contain passwords.
+  // This entry copies leases, users and roles from the cluster that a standby replicates. Print only how many records
+  // it sets and removes, because they contain passwords.
   void operator()(const kv::MirrorTables& step) const {
     out.begin("standby_tables");
     out.choice("cause", step.cause, {"load", "poll", "client"});

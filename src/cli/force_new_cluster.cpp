@@ -13,8 +13,8 @@ namespace {
 
 constexpr auto look_for_answer_interval = std::chrono::milliseconds(100);
 constexpr auto request_taken_limit = std::chrono::minutes(1);
-// The timeout for the response once the member has accepted the request. It is long because the member reads its store
-// twice.
+// How long to wait for the result once the member has picked up the force-new-cluster request. It is long because the
+// member has to read its entire store before it responds.
 constexpr auto new_cluster_limit = std::chrono::minutes(10);
 
 void check_member_runs(const std::string& data_dir) {

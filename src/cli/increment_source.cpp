@@ -9,8 +9,9 @@
 namespace whitewater::cli {
 namespace {
 
-// How many times every endpoint is tried before a gap in the backup is accepted. A member that has just restarted has
-// fewer changes available than the others, and a single endpoint may be a load balancer for all members.
+// How many times each endpoint is asked for changes that one member no longer has, before the backup accepts that they
+// are lost. Another member may still have them, because a restart discards only that member's record of lease and auth
+// changes. One round is not enough, because an endpoint may be a load balancer.
 constexpr std::size_t gap_rounds = 4;
 
 }  // namespace

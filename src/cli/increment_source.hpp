@@ -14,8 +14,8 @@ class IncrementSource {
  public:
   struct Failure {
     std::string text;
-    // Whether every member refused the request, for example because the user is wrong or the members' version does not
-    // serve increments.
+    // Whether every member refused the request, for example because the credentials are invalid or the members' version
+    // does not support continuous backups.
     bool is_refusal = false;
   };
   using Answer = std::variant<std::string, backup::Gap, Failure>;

@@ -125,8 +125,8 @@ int run_scale(const Line& line) {
     if (members.size() < fewest) deadline = target.deadline();
     fewest = std::min(fewest, members.size());
 
-    // An obstacle to the removal is retried, because it is usually temporary. A member that was just promoted, or that
-    // just lost its leader, soon becomes healthy again.
+    // If the member cannot be removed now, try again until the deadline. The usual cause is that another member is
+    // briefly unhealthy, because it was just promoted or has just lost its leader.
     obstacle = {client::Fate::refused, "", step.obstacle};
     if (obstacle.problem.empty()) obstacle = call(target, removal_of(step.leaving->id), deadline);
     if (obstacle.is_done() && !print("removed " + step.leaving->name + " (" + count + " members before)\n"))

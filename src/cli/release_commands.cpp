@@ -112,9 +112,11 @@ int start_empty(const Line& line) {
   return start_empty_until_founded(line, target);
 }
 
-// Returns the newest cluster in the backup folder if an earlier restore created it after the state that `restore` asks
-// for. In that case the chart's restore values may be left over from the earlier restore. A cluster that starts at a
-// lower revision than its predecessor reached was bootstrapped empty, not restored, and does not count.
+// Detects a restore command that has probably been run before. Returns the newest cluster in the backup folder if that
+// cluster was itself created by a restore, and `restore` asks for a state from before it or has --keep-revisions.
+//
+// A cluster that starts below the last revision of its predecessor was bootstrapped empty, not restored, and does not
+// count.
 std::optional<base::ClusterId> restored_since(const Line& restore) {
   if (!std::filesystem::is_directory(restore.words[0])) return std::nullopt;
   const backup::Catalog catalog(backup::Directory(restore.words[0]).list());
@@ -129,8 +131,8 @@ std::optional<base::ClusterId> restored_since(const Line& restore) {
   return is_earlier || restore.is_on("--keep-revisions") ? std::optional(clusters.back()) : std::nullopt;
 }
 
-// Returns why the chart's restore values seem to be left over from an earlier restore, or an empty string if the
-// restore may proceed.
+// The Helm chart's `restore.*` values stay set after a restore, and must not trigger a second one. Returns an error
+// message if they seem to be left over in this way, or an empty string if the restore may proceed.
 std::string why_left_over(const Line& line, const Line& restore, const std::string& done) {
   if (!done.empty()) {
     return "the values restore.* have been set since an earlier restore (" + done +

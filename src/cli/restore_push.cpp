@@ -41,8 +41,8 @@ std::variant<api::RestoreState, std::string> ask_restore_state(const client::End
   return call_restore(endpoint, {std::string(api::restore_path), ""}, restore_state_limit);
 }
 
-// Returns whether the member has the restored data whose hash is `origin`. This is a prefix match, because an earlier
-// version also reports the words that follow the hash (backup/restore.hpp).
+// Returns whether the member has the restored data whose hash is `origin`. This is a prefix match, because a member of
+// an earlier version reports the hash with the suffix " after REVISION" (backup/restore.hpp).
 bool holds(const api::RestoreState& state, const std::string& origin) { return state.origin.starts_with(origin); }
 
 void send_piece(const std::vector<client::Endpoint>& members, std::uint64_t offset, std::string piece) {

@@ -15,8 +15,8 @@ namespace {
 constexpr std::size_t account_file_bytes_max = 64UL << 10;
 constexpr std::uint16_t api_port_default = 443;
 constexpr auto api_call_limit = std::chrono::seconds(10);
-// Creating the ConfigMap is retried, because the RBAC Role may be created after the pod, or an API server may be
-// restarting.
+// The number of attempts to create the ConfigMap that marks a restore as done. An attempt may fail because the pod's
+// RBAC Role does not exist yet, or because an API server is restarting.
 constexpr int record_tries_max = 5;
 constexpr auto record_retry_pause = std::chrono::seconds(2);
 

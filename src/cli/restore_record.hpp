@@ -10,8 +10,9 @@ namespace whitewater::cli {
 
 [[nodiscard]] inline std::string restore_record_name(const std::string& owner) { return owner + "-done"; }
 
-// Creates the ConfigMap that records a restore, unless it already exists. `owner` names the owning ConfigMap, and
-// `restore` describes the restore that was requested. Returns an error message on failure.
+// Marks a restore as done by creating the ConfigMap `<owner>-done`, unless it already exists. `restore` is the command
+// line to store in it. Kubernetes deletes it together with the existing ConfigMap `owner`. Returns an error message on
+// failure.
 [[nodiscard]] std::optional<std::string> record_restore(const std::string& owner, const std::string& restore);
 
 }  // namespace whitewater::cli

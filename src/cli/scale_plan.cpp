@@ -12,8 +12,8 @@ namespace {
 
 struct Ordinals {
   std::uint32_t first = 0;
-  // Whether the numbers in the members' names are ordinals of one StatefulSet. If not, they are machine numbers, which
-  // do not say which members should stay.
+  // Whether the numbers at the end of the members' names are the pod ordinals of one StatefulSet. A scale-down then
+  // removes the highest ones. Other numbers, as in the host names vm-17 and vm-42, do not say which members to remove.
   bool are_of_one_set = true;
 };
 

@@ -13,9 +13,10 @@ namespace whitewater::cli {
 struct ScaleStep {
   // The member to remove next, or null if none has to be removed. It points into the list given to next_scale_step().
   const status::MemberRow* leaving = nullptr;
-  std::string obstacle;   // Why `leaving` cannot be removed right now. The cause may be temporary.
-  std::string refusal;    // An error message if it cannot be determined which member to remove.
-  std::uint32_t end = 0;  // The first ordinal after those of the members that stay.
+  std::string obstacle;  // Why `leaving` cannot be removed right now. The cause may be temporary.
+  std::string refusal;   // An error message if it cannot be determined which member to remove.
+  // One more than the highest StatefulSet pod ordinal that remains after the scale-down.
+  std::uint32_t end = 0;
 };
 
 // Returns the next step of scaling down to `count` members, where `count` is at least 1. The highest ordinal is removed

@@ -73,8 +73,8 @@ void SnapshotKeeper::finish_taking() {
     folder_.add_full(*taken.part, taken.full);
     log_backup(base::LogLevel::info,
                fmt::format("saved and verified {} ({})", taken.full.name(), describe_size(taken.part->size_bytes())));
-    // The snapshot makes the backup restorable only if the gapless increments start at or before it. A gap may have
-    // occurred during the download, or a member without a leader may have served an older state.
+    // The backup contains every change from `unbroken_from_` on, so an older snapshot does not make it restorable. The
+    // snapshot can be too old if changes were lost during its download, or if it came from a member that lags behind.
     if (!taken.full.at.covers(unbroken_from_)) {
       if (is_chain_same_) retry_at_ = Clock::now() + job_retry_pause;
       return;
@@ -123,8 +123,9 @@ void SnapshotKeeper::expire(const backup::Cursor& cursor) {
   if (is_pressed) may_make_room_ = false;
   if (!verified_) return;
   expire_at_ = Clock::now() + expiry_interval;
-  // Keep at least as many full snapshots as a correct clock would keep, in case the clock is wrong. If the volume is
-  // full, trust the clock instead, so that the backup can continue.
+  // A clock that jumps forward would make all snapshots look expired. So keep at least the number that is taken during
+  // the --keep period, regardless of their timestamps. If the volume is full, drop that minimum to one, so that the
+  // backup can continue.
   const auto fulls_min = is_pressed ? 1 : static_cast<std::size_t>(command_.keep / command_.full_every) + 1;
   const std::size_t deleted =
       folder_.delete_expired({*verified_, cursor.cluster, time_of_day(), command_.keep, fulls_min});

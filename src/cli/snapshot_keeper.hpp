@@ -32,14 +32,16 @@ class SnapshotKeeper {
   // has found nothing to delete.
   [[nodiscard]] bool may_make_room() const { return may_make_room_; }
 
-  // Discards all verification results after the folder was reopened. `end` is the position where its increments end.
+  // Discards all verification results. Call it after BackupFolder::reopen(), because the backup's files may have
+  // changed. `end` is the last position in the cluster's history that they contain.
   void on_reopened(const backup::Cursor& end);
-  // Notes that a new unbroken chain of increments starts at `from`. An all-zero cursor means that the old chain ended
-  // in a gap and the new one has not started yet.
+  // Records that the backup's changes are contiguous only from the position `from` on, so it is not restorable without
+  // a snapshot at or after `from`. An all-zero `from` means that changes were lost and none have arrived since.
   void on_new_chain(const backup::Cursor& from);
   void on_write_failed() { is_short_of_room_ = true; }
-  // Collects the result of a finished job, deletes expired files, and starts the next job that is due. Call it often.
-  // It passes on the folder's exceptions, and with --once it also throws if taking a snapshot fails.
+  // Collects the result of a finished snapshot download or verification, deletes expired backup files, and starts the
+  // next download or verification that is due. Call it often. It lets exceptions from BackupFolder propagate, and with
+  // --once it also throws if a download fails.
   void tend(const backup::Cursor& cursor);
 
  private:
@@ -57,9 +59,12 @@ class SnapshotKeeper {
   const BackupCommand& command_;
   backup::BackupFolder& folder_;
   std::optional<backup::BackupFile> verified_;  // The newest full snapshot that was read back and found intact.
-  backup::Cursor unbroken_from_;                // The position from which the increments have no gap.
+  // The position in the cluster's history from which the backup contains every change, without a gap.
+  backup::Cursor unbroken_from_;
   bool is_restorable_ = false;
-  bool is_folder_same_ = false;  // True if the folder has not been reopened since the current job started.
+  // False if BackupFolder::reopen() was called during the current snapshot download or verification, whose result is
+  // then discarded.
+  bool is_folder_same_ = false;
   bool is_chain_same_ = false;
   bool is_short_of_room_ = false;
   bool may_make_room_ = true;

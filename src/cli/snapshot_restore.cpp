@@ -103,8 +103,9 @@ std::string step_for_owner(const std::string& data_dir) {
                      directory.st_gid, data_dir);
 }
 
-// Returns the message that says whether the members can bootstrap the cluster now. Having reached only some initial
-// members is not an error, because a separate restore may supply the others.
+// Returns the closing message of `snapshot restore --into-members`. The cluster bootstraps only once all its initial
+// members have the restored data. If the endpoints covered only some of them, the message asks the user to restore the
+// others too.
 std::string step_for_members(const client::Target& client) {
   const std::uint64_t founders = founders_awaited_by(client.endpoints.front());
   if (founders <= client.endpoints.size()) return "The members found their cluster now.";

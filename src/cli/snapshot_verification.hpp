@@ -17,8 +17,8 @@ namespace whitewater::cli {
                                              const backup::Progress& progress);
 
 struct FolderVerdict {
-  // The newest intact snapshot of the cluster that is being backed up. If that cluster has no snapshots, it is taken
-  // from the newest cluster that has some.
+  // The newest intact snapshot of the cluster that is being backed up. The backup folder may also hold backups of
+  // earlier clusters. If the current cluster has no snapshots, this is a snapshot of the newest cluster that has some.
   std::optional<backup::BackupFile> whole;
   bool leads_to_end = false;
   std::vector<std::string> problems;

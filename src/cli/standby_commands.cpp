@@ -40,9 +40,11 @@ status::StandbyReport report_in(const std::string& body) {
   return std::move(*report);
 }
 
-// Sends `order`, retries it for up to standby_patience, and returns the response body. Use it only for requests that
-// are safe to retry, and only after the cluster has answered once. If `has_ordered` says that a promotion was already
-// requested, a failure is reported as an unknown outcome.
+// Sends `order` to the standby cluster, retries it for up to standby_patience, and returns the response body. Use it
+// only for requests that are safe to retry, and only after the cluster has answered once.
+//
+// Set `has_ordered` if the standby has already been told to take over from its source cluster. A failure is then
+// reported as an unknown outcome, because the takeover may still complete.
 std::string insist(const Line& line, const client::Target& target, const status::StandbyOrder& order,
                    bool has_ordered) {
   for (const auto give_up = Clock::now() + standby_patience;; std::this_thread::sleep_for(check_poll_interval)) {
@@ -61,8 +63,9 @@ int run_standby_status(const Line& line) {
       body_of(line, with_hint_for_earlier(client::call(target, {.path = path, .path_beside = path}, target.deadline()),
                                           "standby", "1.4.0"));
   status::StandbyReport report = report_in(body);
-  // Send a second request to get the key names that the source's clients use. A member reveals them only to an
-  // administrator, and only while it has a leader, so a failure is ignored.
+  // The report lists clients that still use the source cluster, which this standby replicates. Request it again with
+  // examples of the keys that they access. Only an administrator gets those, and only from a member with a leader, so a
+  // failure is ignored.
   if (report.leader && !(report.leader->other_clients.empty() && report.leader->caveats.empty())) {
     if (client::Outcome named = send_order(target, {.names_keys = true}); named.is_done()) {
       body = body_of(line, std::move(named));
@@ -84,8 +87,8 @@ int run_standby_forward(const Line& line) {
 
 std::uint64_t new_ticket() { return std::uint64_t{std::random_device()()} + 1; }
 
-// Polls the standby's check of its source and shows the progress. Returns the response body once the check has
-// finished.
+// Polls while the standby checks whether it can safely take over from the source cluster that it replicates, and shows
+// the progress. Returns the response body once that check has finished.
 std::string await_check(const Line& line, const client::Target& target, const status::StandbyOrder& order) {
   ProgressLine progress;
   for (;; std::this_thread::sleep_for(check_poll_interval)) {
@@ -103,8 +106,9 @@ std::string await_check(const Line& line, const client::Target& target, const st
   }
 }
 
-// Compares the source's members and limits, and adds the findings to `all`. The keys have already been compared, so a
-// failure of this check only adds a note and does not fail the command.
+// Has the standby examine the source cluster that it replicates: whether the source's members agree with each other,
+// and whether the source accepts larger requests than the standby. Adds the findings to `all`. If this fails, it only
+// adds a note, because the main work of `standby verify`, comparing the keys, is already done.
 void add_audit(const Line& line, const client::Target& target, status::ComparedPage& all) {
   const status::StandbyOrder order{.action = OrderAction::check,
                                    .ticket = new_ticket(),
@@ -145,7 +149,8 @@ int run_standby_verify(const Line& line) {
   return exit == CliExit::ok && (all.difference_count > 0 || !all.obstacles.empty()) ? CliExit::not_found : exit;
 }
 
-// Runs the check that precedes a promotion, and returns its response body. Throws Failure if the check does not pass.
+// Has the standby check that it can safely take over from its source cluster, for example that no clients still use the
+// source. Returns the response body, or throws Failure if a takeover is not safe.
 std::string pass_check(const Line& line, const client::Target& target, const status::StandbyOrder& order) {
   complain(CliExit::ok, "looking for clients that still use the source; this takes a few seconds");
   std::string body = await_check(line, target, order);

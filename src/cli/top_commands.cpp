@@ -79,14 +79,14 @@ bool paint(std::string_view text, Screen size) {
   return print(screen + "\x1b[J\x1b[?7h");
 }
 
-// Refreshes the `top` screen until Ctrl-C, and leaves the last screen on the terminal. It keeps running if the member
-// stops answering, because that is when an operator needs it most.
+// Refreshes the `top` screen until Ctrl-C, and leaves the last screen on the terminal. It first prints a screenful of
+// newlines, so that the terminal's earlier content scrolls away instead of being overwritten. It keeps running if the
+// member stops answering, because that is when an operator needs it most.
 int watch_top(const Line& line, const client::Target& target, std::string body) {
   const SignalStop signals(work_stop(), SignalStop::Second::ends_process);
   std::time_t answered_at = std::time(nullptr);
   std::string problem;
-  if (!print(std::string(screen_size().lines, '\n')))
-    return CliExit::failure;  // The newlines scroll the terminal's content up, so that it is not overwritten.
+  if (!print(std::string(screen_size().lines, '\n'))) return CliExit::failure;
   while (true) {
     const status::Top top = top_in(body);
     const std::string head = problem.empty()

@@ -33,7 +33,8 @@ std::string byte_rate_cell(std::optional<double> per_minute) {
 
 using Ranking = std::vector<status::Top::Prefix>;
 
-// Returns whether longer prefixes in `ranking` that lie under `row` account for more than half of its score.
+// Returns whether the key prefix `row` mostly sums up other rows: the longer prefixes under it account for more than
+// half of the value by which `ranking` is sorted.
 bool is_explained(const status::Top::Prefix& row, const Ranking& ranking) {
   const auto is_below = [](const auto& one, const auto& other) {
     return one.prefix != other.prefix && one.prefix.starts_with(other.prefix);
@@ -105,8 +106,9 @@ std::string address_cell(const status::ClientName& who) {
   return who.port == 0 ? who.address : describe(base::HostPort{who.address, who.port});
 }
 
-// Formats the table of clients. Client names are escaped, because they may contain terminal control characters. The
-// list includes the busiest clients by each metric, so it may be longer than the other tables.
+// Formats the table of clients for `whitewater top`. Client names are escaped, because they may contain terminal
+// control characters. `top.clients` holds the busiest clients by each of several metrics, so it may be longer than
+// --rows.
 std::string client_table(const status::Top& top, std::size_t rows_max, Width width) {
   std::vector<Words> rows;
   for (const status::TopClient& client : top.clients | std::views::take(rows_max)) {

@@ -128,7 +128,8 @@ int run_watch_command(const Line& line) {
   WatchControl control;
   const WatchEnd end = run_watch(
       target, range, control, [&](const auto& response) { return show_response(line.output, line.child, response); });
-  // `is_stopped` is an error here, because only a failure of the output or of the user's command stops this watch.
+  // `is_stopped` means that show_response() returned false: either printing failed, or the command after "--", which
+  // runs for each event, failed. Both are errors.
   return end.is_stopped ? EtcdctlExit::error
                         : complain(EtcdctlExit::interrupted, "the watch has ended: " + end.problem);
 }

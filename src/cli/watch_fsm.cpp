@@ -26,8 +26,8 @@ client::Request WatchFsm::request(bool with_progress) const {
   etcdserverpb::WatchCreateRequest& create = *message.mutable_create_request();
   create.set_key(range_.key);
   create.set_range_end(range_.range_end);
-  // A member answers a progress request only if its store has reached the watch's start revision, so start one revision
-  // earlier in that case. on_response() drops the events that this repeats.
+  // A member answers a progress request only if its store has reached the watch's start revision. So if `with_progress`
+  // is set, start one revision earlier. on_response() drops the events that are then delivered twice.
   create.set_start_revision(with_progress && range_.revision > 1 ? range_.revision - 1 : range_.revision);
   // Always request progress notifications. Without them, an idle watch would resume at an old revision that may have
   // been compacted.

@@ -11,9 +11,9 @@
 namespace whitewater::cli {
 namespace {
 
-// A member confirms a new watch immediately, and then sends nothing until a key changes. A hung member also sends
-// nothing. So after `silence_max` without a message, a request on a second connection checks that the member still
-// answers.
+// A member must confirm a new watch within `first_answer_timeout`. After that, an idle watch looks the same as a hung
+// member. So after `silence_max` without a message, a request on a second connection checks that the member still
+// answers within `check_timeout`.
 constexpr auto first_answer_timeout = std::chrono::seconds(10);
 constexpr auto silence_max = std::chrono::seconds(10);
 constexpr auto check_timeout = std::chrono::seconds(5);
@@ -25,7 +25,9 @@ struct Visit {
   WatchFsm::Next next = WatchFsm::Next::resume;
   bool has_answered = false;
   bool is_stopped = false;
-  bool is_asked = false;  // Whether the user requested progress. The watch then reconnects to the same member.
+  // Whether the stream was closed in order to send a progress request, which needs a new HTTP request. The member has
+  // not failed, so the watch reconnects to it.
+  bool is_asked = false;
   std::string problem;
 };
 

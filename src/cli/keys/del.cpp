@@ -29,7 +29,8 @@ std::optional<int> preview(const Line& line, const client::Target& target,
   const bool is_dry = line.is_on("--dry-run");
   client::Outcome outcome = call(target, reading("/etcdserverpb.KV/Range"), request);
   Console console;
-  // If the read is refused, ask without a preview, because a user may be allowed to delete keys but not to read them.
+  // If the server refuses to list the keys, ask the user to confirm the deletion without showing them. A user may be
+  // allowed to delete keys but not to read them.
   if (outcome.fate == client::Fate::refused && !is_dry) {
     console.note("the keys cannot be counted: " + outcome.problem);
     return console.confirms("Delete them?") ? std::nullopt : std::optional<int>(CliExit::not_found);

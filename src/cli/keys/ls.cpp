@@ -20,8 +20,8 @@ namespace {
 
 constexpr std::int64_t listed_page_min = 16;
 constexpr std::int64_t listed_page_max = 16'384;
-// The time limit for fetching sizes. Each size needs its own request, so a long listing shows sizes for only some
-// entries.
+// How long `whitewater ls` spends on fetching the sizes of the keys and folders that it lists. Each size needs its own
+// request, so a long listing shows only some of them.
 constexpr auto sizing_time_max = std::chrono::seconds(2);
 
 struct Entry {
@@ -29,7 +29,8 @@ struct Entry {
   std::size_t level = 0;
   bool is_folder = false;
   std::int64_t keys = 0;
-  std::optional<std::int64_t> bytes{};  // The total size of the entry's keys and values, if it is known.
+  // The size of this key and its value, or for a folder the total over all keys below it. Unset if it is not known.
+  std::optional<std::int64_t> bytes{};
 };
 
 // Adds `key` and its parent folders to `entries`, down to `depth` levels. `open` holds the positions in `entries` of

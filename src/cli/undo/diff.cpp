@@ -17,8 +17,8 @@ namespace {
 using undo::Difference;
 using undo::Side;
 
-// The limit on the total size of the text values that are held in memory at once. The diff is printed in pages of this
-// size, and a backup is read once per page.
+// `whitewater diff` holds at most about this many bytes of old and new values in memory. It prints a larger diff in
+// several batches, and reads a backup that it compares once for each batch.
 constexpr std::size_t page_text_bytes = 64UL << 20;
 
 bool is_of_texts(const Difference& one) {

@@ -184,7 +184,8 @@ class HistoryReport {
       out_ += fmt::format("  {}\n    the first is {}; the point before it is {}\n    {}\n", describe_stretch(burst),
                           base::key_text(burst.first_key), burst.first.revision - 1, revert_of(line_, burst));
     }
-    // Each delete that is not part of a burst gets its own undo command. A last command takes back all deletes at once.
+    // Suggest an undo command for each revision with deletes, and one more that undoes all of them together. Skip those
+    // within `bursts` (periods with unusually many changes), whose undo commands were printed above.
     std::vector<undo::Stretch> deletes(listed_deletes().begin(), listed_deletes().end());
     if (tally_.ticks(undo::Kind::deleted).size() > 1 && has_several_keys_) deletes.push_back(totals.back());
     std::erase_if(deletes, [&](const undo::Stretch& one) {
@@ -217,7 +218,8 @@ class HistoryReport {
   std::size_t revision_width_;
   std::string out_;  // The output that has not been printed yet.
   undo::Tally tally_;
-  std::deque<undo::KeptChange> kept_;  // The changes that are held back until finish() lists them.
+  // The key changes that finish() will print. Without --all, only the latest listed_keys_max are kept.
+  std::deque<undo::KeptChange> kept_;
   std::size_t kept_bytes_ = 0;
   std::uint64_t count_ = 0;
   std::uint64_t listed_ = 0;

@@ -9,7 +9,8 @@ namespace whitewater::cli {
 
 enum class Purpose : std::uint8_t { point, revisions, import, resume, take_back };
 
-// Returns the plan as text. For each group of keys, it lists at most `listed_max` names.
+// Formats the writes that `undo` or `import` is about to make, for the user to review. The keys are grouped by what
+// happens to them, and each group lists at most `listed_max` names.
 [[nodiscard]] std::string format_plan(const undo::Plan& plan, std::size_t listed_max, Purpose purpose);
 // Describes keys that are skipped: their count, the reason `why`, and up to `listed_max` of their names.
 [[nodiscard]] std::string format_left(const std::vector<std::string>& keys, std::string_view why,

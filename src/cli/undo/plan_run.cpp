@@ -18,8 +18,8 @@ namespace whitewater::cli {
 
 namespace fs = std::filesystem;
 
-// The file of a plan that the user has not confirmed yet. It always has the same name in its folder, so the next undo
-// reuses a file that a killed process left behind.
+// The temporary file in which `undo` or `import` saves its planned writes until the user confirms them. It is always
+// `undo.part` in the --save-in folder, so the next run overwrites a file that a killed process left behind.
 class PlanRun::Draft {
  public:
   explicit Draft(const std::string& folder) : folder_(fs::absolute(folder).lexically_normal()) {
@@ -31,8 +31,8 @@ class PlanRun::Draft {
   }
 
   [[nodiscard]] undo::PlanWriter& writer() { return writer_; }
-  // Renames the draft to its final, timestamped name and returns the path. It never overwrites an earlier plan, even if
-  // the clock is wrong.
+  // Renames the temporary file to `undo-TIME.plan`, and returns the new path. It never overwrites the file of an
+  // earlier `undo` or `import`, even if the clock is wrong.
   [[nodiscard]] std::string keep() {
     std::string path;
     for (backup::Time time = time_of_day(); path.empty() || fs::exists(path); time += std::chrono::milliseconds(1))
@@ -90,8 +90,8 @@ int PlanRun::run(undo::Cluster& cluster, undo::Plan plan, const Heading& heading
   const std::optional<int> early = present(cluster, heading);
   const int exit = early ? *early : write(cluster, heading.purpose == Purpose::take_back);
   if (line_.output == Output::json) console_.report(serialize(json_) + "\n");
-  // Skipping a key with a lease makes the exit code 1. With --to it does not, because leased keys such as locks and
-  // events always differ between a past revision and now.
+  // Keys with a lease are never written, so exit with code 1 if any had to be left out. `undo --to` is exempt: leased
+  // keys such as locks and events nearly always differ from a past revision, so it would hardly ever exit with 0.
   return exit == CliExit::ok && heading.purpose != Purpose::point && !plan_.leased.empty() ? CliExit::not_found : exit;
 }
 

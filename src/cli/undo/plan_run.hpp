@@ -18,7 +18,8 @@ namespace whitewater::cli {
 
 class PlanRun {
  public:
-  // Reads the plan flags of `line`, and throws WrongLine if one of them is invalid.
+  // Reads the flags that control how `undo` and `import` write, such as --batch and --save-in. Throws WrongLine if one
+  // of them is invalid.
   PlanRun(const Line& line, Console& console);
   ~PlanRun();
 
@@ -29,7 +30,8 @@ class PlanRun {
   struct Heading {
     Purpose purpose = Purpose::point;
     std::string title;
-    // The revision whose state the keys return to. For an import, it is the revision before the import.
+    // The revision that `undo` restores the selected keys to. For `import`, it is the cluster's revision before the
+    // import.
     kv::Revision revision = 0;
     std::string remarks{};  // Additional lines to print below the plan.
   };
@@ -39,9 +41,11 @@ class PlanRun {
  private:
   class Draft;
 
-  // Shows the plan and asks for confirmation (step 2). Returns an exit code if the command should end without writing.
+  // Shows the writes that `undo` or `import` is about to make, and asks the user to confirm them. Returns an exit code
+  // if the command should end without writing.
   [[nodiscard]] std::optional<int> present(undo::Cluster& cluster, const Heading& heading);
-  // Saves the plan durably and writes its keys (steps 3 and 4). Returns the exit code.
+  // Saves the list of confirmed writes to a file, so that they can be resumed or reverted, and then applies them to the
+  // cluster. Returns the exit code.
   [[nodiscard]] int write(undo::Cluster& cluster, bool is_back);
   [[nodiscard]] int report(const undo::Written& written);
   // Prints text for the user. With --output json it goes to standard error, so that standard output has only the JSON.

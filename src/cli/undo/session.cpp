@@ -117,8 +117,8 @@ undo::Selection read_selection(const Line& line, Unselected unselected) {
   for (const std::string& word : line.value("--exclude").list)
     selection.excluded.push_back(read_pattern(line, "--exclude", word));
   if (line.has("--namespace")) selection.included.push_back(read_namespace(line));
-  // Catch a likely mistake in commands that write. In `/app/ --exclude /app/a/ /app/b/`, the last word is parsed as a
-  // selection, although the user probably meant to exclude it.
+  // --exclude takes only one value, so `/app/ --exclude /app/a/ /app/b/` includes /app/b/, although the user probably
+  // meant to exclude it. In commands that write, reject an argument that the first argument already covers.
   for (std::size_t i = 1; i < line.words.size() && !selection.excluded.empty() && line.values.contains("--yes"); ++i) {
     if (line.words[i].find('*') == std::string::npos && selection.included.front().matches(line.words[i]))
       throw WrongLine{quote(line.words[i]) + " is selected twice. To leave it out, write --exclude before it"};

@@ -1,5 +1,5 @@
-// `whitewater undo` builds and runs a plan. The plan restores keys to an earlier state, reverts given revisions, or
-// resumes or reverts a saved plan.
+// `whitewater undo` restores keys to an earlier state (--to), or reverts given revisions (--revision). It saves its
+// planned writes in a file, from which a later run can finish them (--resume) or revert them (--take-back).
 #include <fmt/format.h>
 
 #include <set>
@@ -25,9 +25,11 @@ void refuse_beside(const Line& line, const std::string& flag, std::initializer_l
   }
 }
 
-// Reads the changes from the target revision `point` on. Records in `plan` the keys that were written and then deleted
-// after it, because the plan does not restore those writes. Returns advice for the user about these keys, and about an
-// empty plan whose `point` may be one revision too late.
+// Returns advice for the user of `undo --to`, which restores the revision `point`. It covers two cases:
+// 1. Keys were written and then deleted after `point`, so the undo does not bring back their last values. These keys
+//    are also recorded in `plan`.
+// 2. There is nothing to undo, but `point` itself changed or deleted keys. The user may have meant the revision before
+//    it.
 std::string remark_on_changes(const Line& line, const undo::Sources& sources, kv::Revision point, undo::Plan& plan) {
   std::set<std::string> written;
   std::set<std::string> lost;
@@ -46,8 +48,9 @@ std::string remark_on_changes(const Line& line, const undo::Sources& sources, kv
   std::string text;
   if (plan.steps.empty() && may_be_late)
     text = "  If the point's own revision was the mistake: " + revert_command(line, {point - 1, point}) + "\n";
-  // With --namespace, do not suggest restoring keys as they were when deleted, because Kubernetes may have marked an
-  // object as terminating just before deleting it.
+  // Suggest a command that restores the values that the keys had when they were deleted, unless the keys are a
+  // Kubernetes namespace (--namespace). Its objects may have been marked as terminating by then, so Kubernetes would
+  // delete them again.
   if (!lost.empty() && !line.has("--namespace"))
     text += "  To get them as they were deleted, run instead: " + revert_command(line, deletes) + "\n";
   if (span.until < sources.last_revision() || (!gaps.empty() && gaps.back().until > point))
@@ -122,8 +125,9 @@ int undo_revisions(const Line& line, Console& console, PlanRun& run) {
     });
     if (!gaps.empty()) throw undo::Refusal(fmt::format("no source holds revision {}. Use --to", gaps.front().until));
     if (cluster.has_guessed_an_end()) throw undo::Refusal("without gRPC, this user may have missed changes. Use --to");
-    // A pattern that matches no change in these revisions is not necessarily a typo. So also match the patterns against
-    // the current and the earlier keys before reporting them as unmatched.
+    // A key pattern from the command line is reported as a likely typo if it matches nothing. Matching no change in the
+    // reverted revisions is not enough for that, so also try the keys that exist now and those that existed before
+    // these revisions.
     const auto present = cluster.state_at(0);
     for (const undo::State* state : {present.get(), before.state.get()}) {
       if (!coverage.unmatched().empty())

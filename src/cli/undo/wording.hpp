@@ -1,5 +1,4 @@
-// Text and JSON formatting that the commands on selections of keys share, such as `history`, `diff` and `undo`. Does no
-// I/O.
+// Helpers that format text and JSON for `history`, `diff`, `undo` and related commands. They do no I/O.
 #pragma once
 
 #include <boost/json/object.hpp>
