@@ -51,8 +51,9 @@ HttpAnswer ask_endpoint(const Endpoint& endpoint, const Request& request, Clock:
   }
   HttpAnswer answer = call_as_user(endpoint, request, deadline);
   const auto* reply = std::get_if<HttpReply>(&answer);
-  // Fall back to the local socket if the member demands a user or returns 503. A 503 means that the member has not
-  // caught up, so it cannot check permissions yet.
+  // The member has rejected the request because it has no credentials, or has returned 503 because it has not caught up
+  // and cannot check permissions yet. Try its Unix socket, which serves local status requests without a login while
+  // logins are impossible.
   if (reply == nullptr || (!is_anonymous(*reply) && reply->status != 503)) return answer;
   auto beside = ask_without_login(endpoint, request.path_beside, deadline);
   return beside && is_success(*beside) ? std::move(*beside) : std::move(answer);

@@ -29,8 +29,8 @@ struct MemberSettings {
   options::TlsFiles files;
   std::vector<std::string> allowed_common_names;
   std::vector<std::string> allowed_hosts;
-  // True if the credentials come from environment variables, which a command in a pod shares with its member, and not
-  // from flags. If the TLS handshake with them fails, the command then connects without them.
+  // True if these credentials were not given as flags but found in the environment, as when the CLI runs in a member's
+  // pod. If the TLS handshake with them fails, the CLI then connects without them.
   bool are_optional = false;
 };
 
