@@ -107,8 +107,9 @@ net::Awaitable<void> AttributeExchange::publish(MemberAttributes row) {
   publishing_[row.id] = net::now() + publishing_time;
   std::vector<MemberAttributes> rows{std::move(row)};
   co_await merge_durably(std::move(rows));
-  // settle() does not wait for a peer whose last attribute exchange failed, which is usual while that peer starts. Clearing the flag
-  // makes settle() wait for one retry, so that such a peer has the new row before MemberAdd or MemberUpdate returns.
+  // settle() waits until the peers have received the published name and URLs, but skips peers marked `is_silent` after
+  // a failed request. That is usual while a peer starts. Clear the mark, so that such a peer gets one more attempt
+  // before MemberAdd or MemberUpdate returns.
   for (auto& [id, partner] : partners_) partner.is_silent = false;
   co_await settle();
 }

@@ -32,23 +32,24 @@ class AttributeExchange {
 
   // Exchanges and stores the attribute table until the coroutine is cancelled.
   net::Awaitable<void> run();
-  // Handles an rpc::attributes request: merges the sender's rows and replies with this member's rows.
+  // Handles an rpc::attributes request, in which a peer sends the members' names and URLs as it knows them. Merges them
+  // into table(), and replies with the names and URLs that this member knows.
   net::Awaitable<std::string> answer(rpc::Request request);
   // Stores and distributes the attributes that an operator has set for a member, which need not be in the configuration
   // yet. It then waits for the other members as settle() does.
   net::Awaitable<void> publish(MemberAttributes row);
   // Waits until is_settled() is true, but for at most one second.
   net::Awaitable<void> settle();
-  // Returns true if the table has been exchanged with every connected member since its last change. Members whose last
-  // exchange failed are ignored.
+  // Returns true if every connected member has received the latest version of the members' names and URLs from this
+  // member. Members to which the last such request failed are ignored.
   [[nodiscard]] bool is_settled() const;
   [[nodiscard]] const AttributeTable& table() const { return table_; }
   // Returns the attributes file as this process last wrote it, or an empty list if there is no such write.
   [[nodiscard]] std::vector<runtime::SmallFile> files() const;
 
  private:
-  // A Stamp identifies the connection to a peer and the version of the table. A new exchange with that peer is due when
-  // either has changed.
+  // Identifies a connection to a peer, and a version of this member's table of member names and URLs. The table is sent
+  // to that peer again when either has changed.
   struct Stamp {
     base::Instant connected_at;
     std::uint64_t generation = 0;
@@ -64,8 +65,8 @@ class AttributeExchange {
   [[nodiscard]] std::optional<Stamp> due_with(base::NodeId member) const;
   [[nodiscard]] std::string message() const;
   void merge(const std::vector<MemberAttributes>& told);
-  // Merges the rows in `told` into the attribute table. If the table changes, this coroutine waits until the attributes file has been
-  // written, but for at most one second.
+  // Merges the member names and URLs in `told` into `table_`. If that changes anything, this coroutine waits until the
+  // table has been written to disk, but for at most one second.
   net::Awaitable<void> merge_durably(std::vector<MemberAttributes> told);
   net::Awaitable<void> keep_stored();
 
@@ -79,8 +80,8 @@ class AttributeExchange {
   std::string stored_bytes_;
   net::Event has_changed_;
   net::WorkerThread writer_{"attributes"};
-  // The members whose rows publish() has added. Each row is sent until the given time, even if its member is not in the
-  // configuration.
+  // The members whose attributes (name and URLs) an operator has just set through publish(). Until the given time,
+  // their attributes are sent to peers even if they are not in the Raft configuration yet.
   std::map<base::NodeId, base::Instant> publishing_;
   std::map<base::NodeId, Partner> partners_;
   net::TaskGroup tasks_;

@@ -78,8 +78,8 @@ void AutopilotFsm::on_heard(base::NodeId node, base::Incarnation incarnation) {
 }
 
 void AutopilotFsm::on_departure(const Departure& departure) {
-  // Ignore an outdated GOODBYE. One that other members have relayed may predate the member's restart, or its latest
-  // GOODBYE.
+  // Ignore an outdated GOODBYE (a member's announcement that it is stopping). Other members relay these messages, so
+  // one can arrive after its sender has restarted or has sent a newer one.
   const auto run = newest_runs_.find(departure.node);
   if (run != newest_runs_.end() && run->second > departure.incarnation) return;
   const auto weight = [](const Departure& one) { return std::pair(one.incarnation, one.is_for_good); };
@@ -160,9 +160,9 @@ std::vector<base::NodeId> AutopilotFsm::leaving_voters(const Configuration& conf
 // Returns the old member that the new member `of` replaces, provided that the old member has stopped. Returns null
 // otherwise.
 //
-// A member with the same pod name or address counts as stopped if it has been silent for replace_after, or has sent
-// GOODBYE. After a GOODBYE it need not be silent, because a pod starts only after its predecessor has exited. Even if
-// that failed, a member that is about to exit would only lose its vote to a member that holds the same entries.
+// A member with the same pod name or address counts as stopped if it has been silent for replace_after, or has
+// announced its shutdown with GOODBYE. The announcement is enough, because a pod starts only after its predecessor has
+// exited. Replacing it too early would be harmless, because the new member catches up before it gets the vote.
 //
 // A member with the same name and a different address counts too, as after a machine was replaced. That member must be
 // silent, because after a GOODBYE it may only be restarting.
@@ -229,15 +229,17 @@ AutopilotFsm::Decision AutopilotFsm::remove_left(const core::Node& node) const {
   return std::nullopt;
 }
 
-// Proposes to demote two voters in one change if both have sent GOODBYE and at least voters_min voters remain. Without
-// this, a StatefulSet that shrinks pod by pod would lose its quorum. A single stopped voter keeps its vote.
+// Proposes to demote two voters that have both announced their shutdown, if at least voters_min voters remain.
+// Otherwise stopped voters would keep counting towards the quorum, and a StatefulSet that shrinks pod by pod would lose
+// its majority. Voters are demoted in pairs, so that their number stays odd.
 AutopilotFsm::Decision AutopilotFsm::step_aside(const core::Node& node) const {
   if (options_.is_manual) return std::nullopt;
   const Configuration& configuration = node.configuration();
   std::vector<base::NodeId> leaving = leaving_voters(configuration);
   if (leaving.size() < 2 || configuration.voters.size() < options_.voters_min + 2) return std::nullopt;
-  // If more than two voters are leaving, demote the two that have been silent for longest, because the others may still
-  // be running or be back already. The leader itself sorts last, because it has to make the change for the others.
+  // Choose the two voters to demote. Prefer those that have been silent for longest, because the others may still be
+  // running or be back already. If the leader is stopping too, it comes last, because it still has to commit the
+  // demotion of the others.
   const auto order = [&](base::NodeId id) {
     const auto progress = node.progress().find(id);
     const bool is_self = progress == node.progress().end();
@@ -290,9 +292,9 @@ AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node
   return std::nullopt;
 }
 
-// Proposes to update a member's address in the configuration to the address at which it now runs. That address
-// determines which member a new one replaces, and where peers look for the member after a restart. A learner is not
-// moved to another member's pod name or address, because it would then take over that member's vote.
+// Proposes to update a member's address in the Raft configuration to the address at which it now runs. Peers look for
+// the member there after a restart, and a new member at that address is treated as its replacement. For that reason, a
+// learner is never moved to another member's pod name or address: it would be mistaken for that member's replacement.
 AutopilotFsm::Decision AutopilotFsm::readdress(const core::Node& node) const {
   if (!directory_.address_of) return std::nullopt;
   const Configuration& configuration = node.configuration();
@@ -435,8 +437,8 @@ std::optional<base::Instant> AutopilotFsm::gives_up_at(base::Instant now, const 
   return progress->second.last_contact() + options_.dead_server_timeout;
 }
 
-// Proposes to add one waiting process as a learner. No process is added while another live learner is still catching
-// up.
+// Proposes to add one of the processes that have asked to join the cluster, as a learner. No process is added while
+// another live learner is still catching up.
 AutopilotFsm::Decision AutopilotFsm::join(base::Instant now, const core::Node& node) {
   const Configuration& configuration = node.configuration();
   for (const auto& [id, joiner] : joiners_) {
@@ -477,16 +479,17 @@ AutopilotFsm::Decision AutopilotFsm::join(base::Instant now, const core::Node& n
     const std::string reason =
         holder == nullptr ? member.name + " asks to join" : member.name + " is back with a new disk";
     auto wanted = decision(MembershipEventKind::join, {{ChangeKind::add_learner, member}}, reason);
-    // Forget the joining process now, so that it is not added again if an operator removes it right away. If the change
-    // fails, the process repeats its request anyway.
+    // Forget the request to join now. If it stayed in `joiners_` and an operator removed the new member right away, the
+    // old request would add the member again. If the proposal fails, the process repeats its request anyway.
     joiners_.erase(id);
     return wanted;
   }
   return std::nullopt;
 }
 
-// A learner no longer expects a promotion after it has kept up for twice the stabilization time. Learners are promoted
-// in pairs, and the second learner may be down.
+// A learner stops expecting a promotion once it has kept up with the leader for twice the stabilization time. To keep
+// the number of voters odd, learners are promoted in pairs, so it could otherwise wait forever for a second learner
+// that is down.
 bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configuration, base::Duration in_step) const {
   const Member* self = configuration.find(id);
   if (self == nullptr || !configuration.is_learner(id) || in_step >= 2 * options_.stabilization) return false;
@@ -498,9 +501,9 @@ bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configur
   return takes_place || (has_room && configuration.learners.size() >= wanted);
 }
 
-// Returns true if `leaver` has to keep running until other voters are back or repaired. That is the case if the other
-// voters could form a majority, but those that are reachable now either do not, or include none with an intact store.
-// Returns false if no other member keeps running.
+// Returns true if the stopping member `leaver` should keep running for now, because the cluster cannot serve without
+// it. That is the case if the other reachable voters are not a majority, or if none of them has an intact store.
+// Returns false if waiting cannot help: all other voters together are not a majority, or no other member keeps running.
 bool AutopilotFsm::is_needed(base::Instant now, base::NodeId leaver, const core::Node& node) const {
   const Configuration& configuration = node.configuration();
   const std::vector<Member> members = configuration.members();
@@ -529,8 +532,8 @@ bool AutopilotFsm::may_leave(base::Instant now, base::NodeId leaver, const core:
   }
   if (!node.configuration().is_voter(leaver)) return true;
   if (step_aside(node)) return false;
-  // A member that has to keep running counts as available when the next member asks to stop. If two members want to
-  // stop at once, one therefore stops and the other waits.
+  // Record a member that has to keep running in `held_back_`, so that is_needed() counts it as available. Otherwise two
+  // members that want to stop at once would each wait for the other, although one of them can stop.
   if (is_needed(now, leaver, node)) {
     held_back_.insert(leaver);
     return false;

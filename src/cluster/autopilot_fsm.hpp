@@ -38,8 +38,9 @@ struct AutopilotOptions {
   // If true, the operator decides which members exist and which of them vote. The autopilot still replaces members that
   // have lost their disks.
   bool is_manual = false;
-  // True if members have no stable addresses, as when they share one DNS name. An address then does not identify a
-  // member's successor. The autopilot does not wait for a silent voter to return, but promotes a learner in its place.
+  // True if members have no stable addresses, as when they share one DNS name. The leader then cannot tell whether a
+  // new member is the replacement of a silent voter. So it does not wait for such a voter, but swaps its role with that
+  // of a learner.
   bool is_anonymous = false;
 };
 
@@ -51,9 +52,8 @@ struct MemberDirectory {
   std::function<std::string(const core::Member&)> address_of;
 };
 
-// Maps a member's address to its "place", which a member shares with its replacement. The place is the pod name if the
-// address contains one, and otherwise the address itself. Two members with the same place are both voters only during a
-// configuration change.
+// A function that maps a member's address to the identifier that a replacement of that member would have too. This is
+// the pod name if the address contains one, and otherwise the address itself.
 using SlotOf = std::function<std::string(const std::string& address)>;
 
 // A process that wants to be added to this cluster. It reports this cluster's id, but holds none of its log entries
@@ -145,8 +145,9 @@ class AutopilotFsm {
   // Returns true if the autopilot is allowed to remove `member` for being silent, regardless of how long it has been
   // silent.
   [[nodiscard]] bool may_give_up(const core::Node& node, const core::Member& member) const;
-  // Returns a learner that can take over a vote, or null if there is none. The learner must have kept up for long
-  // enough, and must not be the replacement of a current voter.
+  // Returns a learner that can be promoted in place of an unreachable voter, or null if there is none. The learner must
+  // have kept up with the leader for long enough. It must not share a name or address with a voter, because it is then
+  // meant to replace that voter.
   [[nodiscard]] const core::Member* find_heir(const core::Node& node, base::Instant now) const;
   [[nodiscard]] Decision remove_dead(base::Instant now, const core::Node& node) const;
   [[nodiscard]] Decision join(base::Instant now, const core::Node& node);

@@ -33,31 +33,32 @@ class BootstrapFsm {
   // after a Persist has completed.
   void on_request(base::Instant now, std::uint64_t request_id, const founding::BootstrapRequest& request);
   void on_persisted(base::Instant now, std::uint64_t persist_id);
-  // Takes the number of initial members that the discovery source specifies. Returns true if this changes the number in
-  // effect. That requires that the options specify no number, that `expect` is between 2 and founders_max, and that
-  // this member is not bound by a promise to a coordinator.
+  // Sets the number of initial members to the value from peer discovery, and returns true if that changes it. The call
+  // is ignored if the options specify a number, if `expect` is not between 2 and founders_max, or if this member has
+  // already accepted a peer's proposal of the initial members.
   bool on_expect_stated(base::Instant now, std::uint32_t expect) { return founding_.on_expect_stated(now, expect); }
-  // Takes the StatefulSet's replica count. If the options specify no number of initial members, this acts like
-  // on_expect_stated(). Otherwise a larger replica count overrides the configured number, because a cluster may have
-  // grown to that size.
+  // Reports the StatefulSet's replica count, and returns true if that changes the number of initial members. The count
+  // is used if the options specify no number, or a smaller one. The cluster may have grown to that size, and a few
+  // empty pods must not bootstrap a second cluster beside it.
   bool on_replicas(base::Instant now, discovery::Replicas replicas) { return founding_.on_replicas(now, replicas); }
-  // Takes a new number of initial members after the options were reloaded. Returns true if the number in effect changes
-  // immediately. A member that is bound by a promise to a coordinator adopts the number once it is released. An
-  // `expect` of 0 is ignored, so a configured number cannot be unset.
+  // Sets the number of initial members after the options were reloaded, and returns true if the number in effect
+  // changes immediately. If this member has already accepted a peer's proposal of the initial members, the new number
+  // applies only if that proposal is aborted. An `expect` of 0 is ignored, so a configured number cannot be unset.
   bool on_expect_given(base::Instant now, std::uint32_t expect, bool single) {
     return founding_.on_expect_given(now, expect, single);
   }
   // Stops waiting for restored data, so this member may bootstrap an empty cluster after all. The effect lasts until
   // the process restarts.
   void on_restore_waived(base::Instant now) { founding_.on_restore_waived(now); }
-  // Takes the bootstrap token that the discovery source specifies. Returns true if this member adopts it. That requires
-  // that the member has no token yet and is not bound by a promise to a coordinator.
+  // Sets the bootstrap token to the value from peer discovery, and returns true on success. The call is ignored if this
+  // member already has a token, or has already accepted a peer's proposal of the initial members.
   bool on_token_stated(base::Instant now, const std::string& token) { return founding_.on_token_stated(now, token); }
   // Updates this member's view of its running cluster. This may move next_tick() to an earlier time.
   void on_cluster_view(founding::ClusterView view);
-  // Reports that a member of `cluster_id` tried to open a Raft connection to this member and was refused. A cluster
-  // exists then, so this member does not bootstrap until that cluster is silent and every known peer answers without
-  // it. `advertise` is the peer's advertised address, and may be empty.
+  // Reports that a member of `cluster_id` tried to open a Raft connection to this member and was refused. That proves
+  // that a cluster exists, so this member must not bootstrap another one. The block ends once that cluster has made no
+  // contact for a while, and every known peer has answered that it belongs to no cluster. `advertise` is the peer's
+  // advertised address, and may be empty.
   void on_member_heard(base::Instant now, base::ClusterId cluster_id, const std::string& name,
                        const std::string& advertise);
 
@@ -78,7 +79,8 @@ class BootstrapFsm {
  private:
   void note_seen(const founding::PeerInfo& info);
   void on_hello(base::Instant now, const founding::PeerInfo& sender);
-  // Starts RollCallFsm once this member belongs to a cluster.
+  // Creates `roll_call_` once this member belongs to a cluster. That state machine keeps polling the discovered peers,
+  // to find new members and to detect a second cluster.
   void maybe_call_roll(base::Instant now);
 
   founding::PeerBook book_;

@@ -1,7 +1,8 @@
 // ClosureFsm decides whether a member that has TLS credentials still talks to peers in plain text
-// (docs/decisions/0014). A "closed" cluster does not, and the replicated store records whether the cluster is closed. A
-// member whose store is empty or lags behind learns of the closing earlier, from authenticated peers. Only the member's
-// own store can reopen it. The class does no I/O, and the server's gate owns it.
+// (docs/decisions/0014). The replicated store records whether the cluster is "closed", which means that it requires TLS
+// between members. A member whose store is empty or lags behind also requires TLS as soon as an authenticated peer
+// reports that the cluster is closed. It allows plain text again only when its own store says so. The class does no
+// I/O, and server::MemberGate owns it.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,8 @@ inline constexpr std::int64_t stays_open_seconds = 3600;
 struct StoredClosure {
   bool is_closed = false;
   base::Index applied{};
-  // The log index of the last command that closed or opened the cluster (kv::Store::closure_index).
+  // The log index of the last command that forbade or allowed plain-text connections between members
+  // (kv::Store::closure_index).
   base::Index changed_at{};
 };
 
@@ -31,8 +33,8 @@ class ClosureFsm {
   void on_met(base::ClusterId cluster, const net::PeerInfo& peer);
 
   [[nodiscard]] bool is_closed() const { return note_.is_closed; }
-  // Returns true if this member accepts plain-text connections from peers. A new member refuses them until it knows
-  // that its cluster is open, and does not trust an incoming plain-text connection to tell it so.
+  // Returns true if this member accepts plain-text connections from peers. A new member refuses them until it has
+  // learned that its cluster allows them. It learns that only over TLS or over a connection that it opened itself.
   [[nodiscard]] bool accepts_plain() const { return !is_closed() && is_known_open_; }
   [[nodiscard]] bool is_held_open(std::int64_t unix_s) const { return unix_s < note_.open_until_unix_s; }
   // Returns what this member reports to its peers about whether the cluster is closed to plain text, and as of which
@@ -45,8 +47,8 @@ class ClosureFsm {
  private:
   runtime::ClosureNote note_;
   base::Index applied_;
-  // The highest log index at which a peer has reported the cluster as closed. It is not part of `note_`, because nearly
-  // every handshake would then cause a disk write.
+  // The highest log index as of which a peer has reported that the cluster forbids plain-text connections. It is kept
+  // only in memory, because it grows with nearly every handshake, and storing it would cause a disk write each time.
   base::Index told_closed_at_;
   bool is_known_open_;
 };

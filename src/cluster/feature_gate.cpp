@@ -14,8 +14,8 @@ bool FeatureGate::has_feature(base::NodeId member, base::Feature feature, std::s
   // that, because they survive a rollback to an older version.
   const bool knows_it = is_in_use(feature) || peers_.last_version_of(member) >= row_of(feature).protocol;
   if (feature != base::Feature::large_entries) return knows_it;
-  // For large entries, the member's published request size limit must also be high enough. Each member has checked that
-  // limit against its memory and its log at startup.
+  // To handle a large log entry, a member needs a recent version and a max_request_bytes of at least `request_bytes`.
+  // Its published limit can be relied on, because the member has checked it against its memory and log size at startup.
   const MemberAttributes* row = attributes_.table().find(member);
   if (row == nullptr) return is_in_use(feature);
   return !row->has_started() || (knows_it && row->request_bytes_max >= request_bytes);
@@ -43,8 +43,9 @@ net::Awaitable<LeaseAnswer> FeatureGate::enable(base::Feature feature, std::size
 
 net::Awaitable<std::optional<api::Status>> FeatureGate::require(base::Feature feature, std::size_t request_bytes) {
   if (feature == base::Feature::large_entries) {
-    // Enable large entries only if the operator has raised max_request_bytes. A command can be longer than its request,
-    // and that alone must not enable a feature that prevents a rollback.
+    // Once large log entries are enabled, the cluster cannot be rolled back to an earlier version. So enable them only
+    // if the operator has raised max_request_bytes. Otherwise a request of ordinary size could enable them, because its
+    // log entry can be larger than the request itself.
     const bool is_allowed = options_.max_request_bytes > options::ordinary_request_bytes_max;
     if (!is_allowed || request_bytes > options_.max_request_bytes)
       co_return api::to_status(api::Error::request_too_large);
@@ -55,8 +56,9 @@ net::Awaitable<std::optional<api::Status>> FeatureGate::require(base::Feature fe
   } else if (is_in_use(feature)) {
     co_return std::nullopt;
   }
-  // The leader decides on the first feature level, which enables leases. Ordinary client requests trigger that level,
-  // possibly on a member that has not yet connected to all other members.
+  // Leases are enabled by the first client request that needs them. That request may reach a member that has not
+  // connected to all other members yet, and so does not know their versions. Therefore the leader decides whether to
+  // enable leases.
   const bool asks_leader = row_of(feature).level == kv::level_leases;
   const base::Duration limit = base::milliseconds(options_.request_timeout_ms);
   const LeaseAnswer answer =

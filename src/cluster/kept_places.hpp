@@ -23,7 +23,8 @@ class KeptPlaces {
   // Queues the assignment of a reserved node id to `joiner`. Call it when a process with an empty log asks to join from
   // an address that `member add` has registered.
   void offer(const core::Member& joiner);
-  // Sends the queued id assignments until the coroutine is cancelled.
+  // Sends each process that was passed to offer() the node id that `member add` has reserved for its address. Runs
+  // until the coroutine is cancelled.
   net::Awaitable<void> run();
 
  private:
@@ -33,7 +34,8 @@ class KeptPlaces {
   runtime::ReplicaLoop& replica_;
   runtime::Peers& peers_;
   rpc::Client& rpc_;
-  // The current node id of each process that waits for its reserved id, keyed by its address.
+  // The processes that wait to be sent the node id that `member add` has reserved for them. It maps each address to the
+  // provisional id that the process uses until then.
   std::map<std::string, base::NodeId> joiners_;
   net::Event offered_;
 };

@@ -9,10 +9,10 @@ namespace whitewater::cluster {
 using base::Errc;
 
 namespace {
-// A member that is being removed redirects clients for between calm_drain_delays and drain_delays_max times the drain
-// delay of a normal shutdown, if the command's timeout allows. It needs that long because a Kubernetes service notices
-// a removal only through the readiness probe, which may have to fail several times. Until then, a gap between two
-// clients does not prove that no more will arrive.
+// A member that is being removed redirects its clients until no request has arrived for calm_drain_delays times the
+// option drain_delay_ms. It waits at most drain_delays_max times that option, or less if `member remove` has a short
+// timeout. A normal shutdown is quicker, but here a Kubernetes service keeps sending clients until the readiness probe
+// has failed several times.
 constexpr int calm_drain_delays = 3;
 constexpr int drain_delays_max = 10;
 }  // namespace
@@ -53,8 +53,8 @@ LeaveStep LeaveFsm::after(LeaveStep done, base::Instant now) const {
     case LeaveStep::hand_over:
       return is_finished_ ? LeaveStep::remove : LeaveStep::check;
     case LeaveStep::check:
-      // This is the last point at which the member can cancel its removal. The leader may refuse now because another
-      // member has failed in the meantime, so that this member is needed.
+      // This is the last point at which this member can go back to serving clients. The leader accepted its removal
+      // earlier, but may refuse it now if another member has failed since and this one is needed for a majority.
       return is_refused_ ? LeaveStep::stay : LeaveStep::finish;
     case LeaveStep::remove:
       if (is_refused_ || now >= give_up_ + last_news_time) return LeaveStep::give_up;

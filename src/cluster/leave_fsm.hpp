@@ -21,17 +21,22 @@ enum class LeaveStep : std::uint8_t {
   turn_away,
   hand_over,  // Transfer the leadership, if this member is the leader.
   check,      // Ask the leader whether it would still accept the removal of this member.
-  stay,       // Serve clients again, because the leader would refuse the removal. This is a final step.
-  finish,     // Stop accepting connections, and answer the requests that are in progress.
-  remove,     // Ask the leader to remove this member.
-  end,        // The member is removed and has answered every request. This is a final step.
-  give_up,    // No leader has removed this member in time. This is a final step.
+  // Serve clients again, because the leader would refuse to remove this member from the cluster. No step follows.
+  stay,
+  finish,  // Stop accepting connections, and answer the requests that are in progress.
+  remove,  // Ask the leader to remove this member.
+  // This member has been removed from the cluster and has answered every client request. No step follows.
+  end,
+  give_up,  // No leader has removed this member in time. This is a final step.
 };
 
 struct LeaveAction {
   LeaveStep step = LeaveStep::turn_away;
-  base::Duration limit{0};    // The time allotted to the step, which is at least 1 ms.
-  base::Duration longest{0};  // The time up to which `turn_away` is extended while clients keep arriving.
+  // The time allotted to the action in `step`, which is at least 1 ms.
+  base::Duration limit{0};
+  // The maximum total duration of LeaveStep::turn_away, which redirects clients to other members. That step continues
+  // beyond `limit` while client requests keep arriving.
+  base::Duration longest{0};
 };
 
 class LeaveFsm {
@@ -42,7 +47,8 @@ class LeaveFsm {
 
   // Returns the step to carry out now. Call it again when that step is complete.
   [[nodiscard]] LeaveAction next(base::Instant now);
-  // Takes the leader's reply to the `check` or `remove` step. A missing reply does not count as a refusal.
+  // Reports the leader's reply to this member's request to be removed from the cluster (LeaveStep::remove), or to the
+  // dry run before it (LeaveStep::check). A missing reply does not count as a refusal.
   void on_answer(const base::Result<void>& answer);
   // Records that this member has been removed from the cluster, whether or not it requested that itself.
   void on_removed() { is_removed_ = true; }
@@ -64,8 +70,8 @@ class LeaveFsm {
 // version that does not know the request.
 [[nodiscard]] bool is_unheard(boost::system::error_code refusal);
 
-// The grace period for which a member that has stopped accepting connections keeps requesting its removal after the
-// command's timeout has expired.
+// How long a leaving member keeps asking the leader to remove it after the timeout of `member remove` has expired. By
+// then the member has stopped accepting client connections.
 inline constexpr base::Duration last_news_time = base::seconds(5);
 
 }  // namespace whitewater::cluster

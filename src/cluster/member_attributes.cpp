@@ -33,8 +33,9 @@ bool AttributeTable::merge_one(const MemberAttributes& told) {
     return true;
   }
   const MemberAttributes before = *row;  // NOLINT(performance-unnecessary-copy-initialization): the row changes below
-  // If a peer has a newer row that this member once published itself, this member runs on an older copy of its disk.
-  // Its current attributes must win, so they get a higher incarnation than that row.
+  // A peer may know a newer version of this member's own name and URLs, published by a run that this member does not
+  // remember. That happens if it was restarted from an older copy of its disk. The current values must win, so they get
+  // a higher incarnation than the peer's version.
   const bool is_of_forgotten_run =
       told.id == self_ && is_newer(told, before) &&
       (told.incarnation != before.incarnation || told.edit == 0 || told.client_urls != before.client_urls);

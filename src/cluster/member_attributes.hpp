@@ -29,8 +29,8 @@ struct MemberAttributes {
   [[nodiscard]] bool has_started() const { return !incarnation.is_zero(); }
 };
 
-// The maximum number of rows in the attribute table. It exceeds the maximum number of members, because a member's
-// attributes arrive before the configuration that contains it.
+// The maximum number of members whose attributes (name and URLs) are kept. It exceeds the maximum cluster size to leave
+// room for new members, whose attributes arrive before they are in the Raft configuration.
 inline constexpr std::size_t attributes_max = core::configuration_members_max + 4;
 
 class AttributeTable {

@@ -31,8 +31,9 @@ PeerAction MembershipFsm::on_peer_seen(base::Instant now, const core::Node& node
 
 PeerAction MembershipFsm::on_joiner(base::Instant now, const core::Node& node, const core::Member& joiner) {
   const auto protocol = joiner_protocols_.find(joiner.id);
-  // If the joiner's protocol version is not known yet, the assignment of a reserved id can wait for its next HELLO,
-  // which comes every second.
+  // If `member add` has reserved a node id for the joining process, the id can be sent only if the process's protocol
+  // version supports that. If the version is not known yet, wait for the process's next HELLO, which comes every
+  // second.
   const bool is_met = protocol != joiner_protocols_.end();
   const bool may_take_id = !is_met || protocol->second >= rpc::assign.protocol;
   if (may_take_id && attributes_.place_kept_at(joiner.name, node)) {
@@ -45,8 +46,8 @@ PeerAction MembershipFsm::on_joiner(base::Instant now, const core::Node& node, c
 bool MembershipFsm::may_join(const founding::PeerInfo& peer, std::uint16_t protocol_needed) {
   if (protocol_needed == net::protocol_version_min) return true;
   const auto protocol = joiner_protocols_.find(peer.node_id);
-  // The peer's protocol version is not known yet. It is checked again at the peer's next HELLO, which comes every
-  // second.
+  // Do not let the peer join while its protocol version is unknown. It asks again with its next HELLO, which comes
+  // every second.
   if (protocol == joiner_protocols_.end()) return false;
   if (protocol->second >= protocol_needed) return true;
   warn_once(peer.name + " cannot join: it speaks peer protocol " + std::to_string(protocol->second) +
@@ -59,8 +60,9 @@ bool MembershipFsm::may_join(const founding::PeerInfo& peer, std::uint16_t proto
 void MembershipFsm::on_departures(base::Instant now, const core::Node& node,
                                   const std::vector<core::Departure>& departures) {
   for (const core::Departure& departure : departures) {
-    // Ignore a departure of this member itself, which peers may still relay from its previous run. Only a handshake
-    // clears a departure, and a member has no handshake with itself.
+    // Ignore a report that this member itself is stopping, which peers may still relay from before its restart. Such a
+    // report is discarded only when the restarted member connects. A member never connects to itself, so it would count
+    // itself as stopping forever.
     if (departure.node != node.id()) autopilot_.on_departure(departure);
   }
   note_leaving(now);

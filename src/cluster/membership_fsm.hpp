@@ -24,8 +24,10 @@ namespace whitewater::cluster {
 // The action that the owner of MembershipFsm must take for a process that has sent or answered a HELLO.
 enum class PeerAction : std::uint8_t {
   none,
-  note_address,  // The process is a member, so record its address.
-  offer_place,   // The process waits at an address that `member add` has registered, so assign it the reserved node id.
+  // The peer that sent or answered the HELLO is a member of the cluster, so record its address.
+  note_address,
+  // The peer wants to join, and `member add` has reserved a node id for its address, so send it that id.
+  offer_place,
 };
 
 class MembershipFsm {

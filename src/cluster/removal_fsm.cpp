@@ -18,12 +18,12 @@ void RemovalFsm::on_base(const core::Node& node, const core::Configuration& conf
   was_member_ = configuration.contains(node.id());
 }
 
-// Detects a removal from this member's own log, which is valid only for a leader that has removed itself. A removed
-// follower is never sent the entry that removes it. If a follower does apply that entry, it has been added again since,
-// and is replaying the whole log.
+// Checks whether an applied configuration entry removes this member. That is conclusive only for a leader that has
+// removed itself. A removed follower is never sent the entry that removes it, so a follower that applies such an entry
+// has been added again since, and is replaying the log.
 //
-// A follower may fetch that log while there is no leader, so a former leader can only be recognized by its vote for
-// itself. A candidate has also voted for itself, but its latest configuration contains it.
+// The former leader is recognized by two facts: it has voted for itself, and its latest configuration does not contain
+// it. The absence of a leader would prove nothing, because a follower can also fetch entries from other followers.
 void RemovalFsm::on_applied(const core::Node& node, const core::Configuration& configuration) {
   const bool is_member = configuration.contains(node.id());
   const bool is_removed = was_member_ && !is_member && !configuration.is_joint();
@@ -43,9 +43,10 @@ void RemovalFsm::on_look(base::Instant now, const core::Node& node) {
   }
 }
 
-// Detects a removal from a peer's HELLO. This member was removed if the peer's commit index has reached this member's
-// latest configuration, and the peer's configuration does not contain this member. After a restart, this member's
-// configuration may come from its log alone, until a leader reports how much of that log is committed.
+// Checks whether the configuration that a peer reports in its HELLO shows that this member has been removed. It does if
+// it lacks this member and is not outdated, which means that the peer's commit index has reached this member's latest
+// configuration entry. That entry need not be known to be committed, because a restarted member learns the commit index
+// only from a leader.
 void RemovalFsm::on_told(base::Instant now, const core::Node& node, const CommittedMembers& told) {
   if (told.members.empty() || told.commit < node.configuration_index()) return;
   const bool names_self = std::any_of(told.members.begin(), told.members.end(),
@@ -62,8 +63,9 @@ void RemovalFsm::on_told(base::Instant now, const core::Node& node, const Commit
 // committed. If another leader overwrites that entry, no configuration has ever contained the member. It also happens
 // to a member that applied its removal and was restarted before it could exit.
 //
-// The entry that adds this member may still be in flight. The function therefore waits until no leader has contacted
-// this member for silence_min although most members answer, which implies that they have a leader.
+// The entry that adds this member may still be in flight. To rule that out, the function waits until most members
+// answer this member's HELLO, and yet no leader has contacted it for silence_min. A reachable majority would have
+// elected a leader by then, and a leader contacts every member that it knows.
 bool RemovalFsm::is_forgotten(base::Instant now, const core::Node& node, const CommittedMembers& told) {
   if (node.log().last_index().is_zero() || !without_leader_since_) return false;
   if (told.commit < node.known_committed()) return false;

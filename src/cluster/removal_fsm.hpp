@@ -24,9 +24,11 @@ struct CommittedMembers {
 
 class RemovalFsm {
  public:
-  // Takes the store's configuration at startup, or after a snapshot was installed.
+  // Records whether this member is in the last applied Raft configuration, so that on_applied() can detect its removal.
+  // Call it at startup and after a snapshot was installed.
   void on_base(const core::Node& node, const core::Configuration& configuration);
-  // Takes a configuration entry of the log that has just been applied.
+  // Checks whether `configuration` removes this member from the cluster. Call it for each configuration entry that this
+  // member applies.
   void on_applied(const core::Node& node, const core::Configuration& configuration);
   // Tracks how long this member has been without a leader. Call it several times a second.
   void on_look(base::Instant now, const core::Node& node);

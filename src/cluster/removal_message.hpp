@@ -38,8 +38,7 @@ inline constexpr base::Duration removal_limit_max = base::seconds(3600);
 
 [[nodiscard]] std::string encode(const Removal& removal);
 [[nodiscard]] std::string encode(const RemovalReply& reply);
-// Each decoder fails with `malformed` unless the bytes are a valid message of its own type. It also rejects the other
-// bootstrap messages.
+// Each decoder fails with `malformed` unless the bytes are a valid message of the type that it returns.
 [[nodiscard]] base::Result<Removal> decode_removal(std::string_view bytes);
 [[nodiscard]] base::Result<RemovalReply> decode_removal_reply(std::string_view bytes);
 

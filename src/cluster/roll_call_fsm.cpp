@@ -66,8 +66,9 @@ PeerInfo RollCallFsm::own_info() const {
   info.cluster = own_facts();
   info.cluster.is_outranked = status_.is_outranked;
   info.members = view_.members;
-  // The list of founders is the configuration only at log index 1. If HELLO paired it with a later commit index, every member that has
-  // joined since would conclude that it was removed. That could happen with a damaged store, which leaves `view_.members` empty.
+  // `view_.members` can be empty, for example with a damaged store. Report the cluster's initial members instead only
+  // while nothing after log index 1 is committed. With a later commit index, peers would take that list for the current
+  // configuration, and those that joined later would conclude that they were removed.
   const bool is_at_first_entry = view_.commit <= base::Index(1);
   if (info.members.empty() && options_.has_founded && is_at_first_entry) info.members = first_members_;
   return info;
@@ -127,8 +128,8 @@ bool RollCallFsm::on_reached_itself(std::uint64_t exchange_id) {
   return true;
 }
 
-// A member of another cluster has mistaken this member for one of its own. Send HELLO soon, to find out which of the
-// two clusters takes precedence.
+// A member of another cluster has tried to connect to this member, so two clusters may be running where there should be
+// one. Send HELLO soon, to find out which of them should keep serving clients.
 void RollCallFsm::on_member_heard(base::ClusterId cluster_id) {
   if (cluster_id != self_.cluster_id && !other_clusters_.contains(cluster_id)) is_ask_wanted_ = true;
 }
@@ -177,8 +178,9 @@ bool RollCallFsm::is_of_this_service(const PeerInfo& info) const {
   if (!address || info.token != self_.token) return false;
   if (const auto known = book_.discovered.find(*address); known != book_.discovered.end())
     return known->second.is_current;
-  // After a restore, this member's list of peers may contain only itself. Accept a peer whose configuration contains
-  // this member's address, because listed addresses are chosen by operators and are not reused.
+  // A member that was restored alone may be configured with a static peer list that contains only itself. Still
+  // recognize a peer whose Raft configuration contains this member's address. That is reliable, because the addresses
+  // in a static list are chosen by an operator and are not reused like pod addresses.
   if (book_.is_list && options_.is_restored && is_only_member() &&
       std::ranges::find(info.members, self_.advertise, &core::Member::name) != info.members.end()) {
     return true;
@@ -205,23 +207,25 @@ void RollCallFsm::note_other_cluster(base::Instant now, const PeerInfo& info) {
   if (other.who.empty()) other.who = info.name + " at " + info.advertise;
   other.heard_at = now;
   if (other.addresses.size() < core::configuration_members_max) other.addresses.insert(info.advertise);
-  // Ignore a peer that reports no members. It is still waiting to be added, and does not prove that its cluster still
-  // exists.
+  // Count the other cluster as a competitor only if this peer reports its members. A peer that reports none has learned
+  // the cluster's id but was never added, and all actual members may have disappeared since.
   if (!info.members.empty() && is_of_this_service(info)) {
     other.rival_at = now;
     merge(other.facts, info.cluster);
     other.facts.is_lone = founding::facts_of(info).is_lone;
-    // Both clusters remember that a cluster has had a leader for as long as they hear from each other, so that an
-    // election does not change which cluster takes precedence. A member that has restarted recovers this knowledge when
-    // the other, single-member cluster reports `is_outranked`.
+    // Whether a cluster has a leader helps to decide which of two clusters keeps serving clients. That decision must
+    // not flip during an election, so remember for both clusters that they have had a leader. After a restart, this
+    // member infers that its own cluster had one if the other cluster has a single member and reports that it has
+    // yielded (`is_outranked`).
     other.facts.has_leader = other.facts.has_leader || info.cluster.has_leader;
     other.has_led_beside = other.has_led_beside || (other.facts.is_lone && info.cluster.is_outranked);
   }
   judge_other_clusters(now);
 }
 
-// Forgets another cluster once the addresses of all its known members answer with a different cluster id or none. That
-// happens after an operator has emptied their data directories.
+// Handles a peer that no longer belongs to the cluster that it reported earlier, as after an operator has wiped its
+// data directory. Removes its address from that cluster's entry in `other_clusters_`, and drops the entry if no address
+// is left.
 void RollCallFsm::forget_replaced_member(base::Instant now, const PeerInfo& info) {
   const std::size_t forgotten = std::erase_if(other_clusters_, [&](auto& item) {
     return item.first != info.cluster_id && item.second.addresses == std::set{info.advertise};
@@ -246,7 +250,8 @@ void RollCallFsm::judge_other_clusters(base::Instant now) {
   }
   Contender own{self_.cluster_id, own_facts()};
   const bool has_leader = own.facts.has_leader || (told_leader_at_ && now - *told_leader_at_ <= 2 * ask_interval);
-  // Find the competing cluster that takes precedence over all other competing clusters.
+  // Several other clusters may be running under this member's service. Find the one with the strongest claim to keep
+  // serving clients, to compare it with this member's cluster below.
   std::optional<Contender> rival;
   for (auto& [id, other] : other_clusters_) {
     if (other.rival_at && now - *other.rival_at >= other_cluster_keep) other.rival_at.reset();
@@ -295,7 +300,8 @@ void RollCallFsm::maybe_orphaned(base::Instant now) {
 bool RollCallFsm::is_deserted(base::Instant now) const {
   if (now - configured_heard_at_ < options_.orphan_after || empty_answers_.empty()) return false;
   return std::ranges::none_of(book_.discovered, [&](const auto& item) {
-    // An existing pod that has not answered with an empty member list may still be a member of the cluster.
+    // Any pod that still exists may be a member of the cluster, unless it has answered a HELLO without reporting a
+    // configuration.
     return item.second.may_be_member && !empty_answers_.contains(item.first);
   });
 }
@@ -342,9 +348,9 @@ std::map<base::HostPort, std::string> RollCallFsm::targets(base::Instant now) {
     }
     return out;
   }
-  // Skip the addresses in the configuration, because Raft already connects to them. Keep the address of a silent
-  // member, though, because another cluster may answer there. While no member is silent, also skip any other address at
-  // which a member has answered.
+  // Send no HELLO to addresses at which this cluster's members run, because Raft is already in contact with them. If
+  // some member is unreachable, skip only the configured addresses at which a member has answered recently. One of the
+  // others may now belong to a process of a different cluster.
   for (const auto& member : view_.members) {
     const auto address = base::parse_host_port(member.name);
     if (address && (!view_.has_silent_members || answered_.contains(*address))) out.erase(*address);

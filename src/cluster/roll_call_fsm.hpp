@@ -1,7 +1,9 @@
 // RollCallFsm keeps sending HELLO to peers after this member has bootstrapped or joined a cluster. This lets the
 // cluster and its intended members find each other, even after discovery has failed, disks were lost or addresses have
-// changed. It also detects when the cluster that this member waits to be added to no longer exists, and when two
-// clusters answer under one service (docs/decisions/0005). The class does no I/O, and BootstrapFsm owns it.
+// changed. It also detects two failures (docs/decisions/0005):
+// 1. This member is waiting to be added to a cluster that no longer exists.
+// 2. The discovered peers, such as the pods of one Kubernetes service, have formed two separate clusters.
+// The class does no I/O, and BootstrapFsm owns it.
 #pragma once
 
 #include <cstdint>
@@ -23,8 +25,8 @@ struct RollCallOptions {
   // The shortened interval between HELLO requests that applies after discovery has found a new peer.
   base::Duration poll_min = base::milliseconds(250);
   base::Duration exchange_timeout = base::seconds(2);
-  // How long a joined cluster that has not added this member yet must be silent before the member assumes that it no
-  // longer exists.
+  // A new member adopts a cluster's id first, and is added to its configuration later. If it hears from no member of
+  // that cluster for this long in between, it assumes that the cluster no longer exists.
   base::Duration orphan_after = base::seconds(30);
   // True if the cluster was created from an earlier cluster's data (see ClusterFacts::is_rebuilt).
   bool is_rebuilt = false;
@@ -63,8 +65,9 @@ class RollCallFsm {
   [[nodiscard]] bool has_asked_all() const;
   // Returns the state that this member reports in HELLO about itself and its cluster.
   [[nodiscard]] founding::PeerInfo own_info() const;
-  // Returns true if `peer` wants to join but must not be added, because another cluster takes precedence over this one.
-  // Once added, the peer could no longer start over and join the other cluster.
+  // Returns true if `peer` wants to join but must not be added, because this cluster has stopped serving clients in
+  // favour of a second cluster among the same peers. Once added here, the peer could no longer join that second
+  // cluster.
   [[nodiscard]] bool keeps_out(const founding::PeerInfo& peer) const;
 
  private:
@@ -74,13 +77,17 @@ class RollCallFsm {
   };
   // The information collected about a different cluster whose members have sent or answered a HELLO.
   struct OtherCluster {
-    std::string who;  // The name and address of the first member of that cluster that was heard from.
+    // The name and address of the first peer that reported belonging to this foreign cluster, for use in messages.
+    std::string who;
     founding::ClusterFacts facts;
-    std::set<std::string> addresses;  // The addresses that the members of that cluster have advertised.
+    // The advertised addresses of the peers that have reported belonging to this foreign cluster.
+    std::set<std::string> addresses;
     base::Instant heard_at;
-    // The last time that a member of that cluster was heard from which discovery lists under this member's own service.
+    // The last time that this foreign cluster was heard from through a peer that this member's discovery also lists. If
+    // it is set, the two clusters compete for the same clients.
     std::optional<base::Instant> rival_at;
-    // True if this member's own cluster has had a leader at some point since the other cluster became known.
+    // True if this member's own cluster has had a leader at some point since it first heard of the foreign cluster that
+    // this struct describes.
     bool has_led_beside = false;
   };
 
