@@ -52,7 +52,8 @@ struct Testimony {
 // record of acknowledgements.
 struct MissingEntry {
   EntryId entry;
-  // True if this member itself once acknowledged the entry, which means that its disk has gone back to an older state.
+  // True if this member once acknowledged the committed entry that its log now lacks, which means that its disk has
+  // gone back to an older state.
   bool was_acknowledged = false;
   bool operator==(const MissingEntry&) const = default;
 };

@@ -34,9 +34,9 @@ void Node::campaign(bool pre_vote, bool transfer) {
     own_vote_token_ = 0;
   }
   restart_election_timer();
-  // If the log is not durable yet, the vote requests wait until it is. After a crash, this member may campaign for the
-  // same term again and count a vote that was granted before the crash. That is safe only if the log for which the vote
-  // was granted has survived.
+  // If the log is not durable yet, the vote requests wait until it is. Voters grant their votes based on the last log
+  // entry that a request states. After a crash, this member could otherwise campaign for the same term with a shorter
+  // log, and count a delayed vote that was granted for the longer one.
   const bool is_log_durable = pending_persists_.empty() && persist_from_ > log_.last_index();
   auto& requests = pre_vote || is_log_durable ? output_.messages : output_.after_persist;
   for (const Member& member : configuration().members()) {

@@ -70,7 +70,8 @@ void Node::resume_apply(Index applied) {
 
 void Node::on_read_back(std::vector<Entry> entries) {
   if (!std::exchange(is_reading_back_, false) || is_store_damaged_) return;
-  // The read was started for a store that has been replaced since, so its entries are ignored.
+  // Ignore these log entries if they do not start right after the applied index. That happens if a repair has replaced
+  // the store while they were being read from disk.
   if (reading_back_from_ != applied_.next()) return;
   has_unreadable_entry_ = entries.empty();
   read_back_ = std::move(entries);

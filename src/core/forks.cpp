@@ -39,8 +39,9 @@ void Node::note_lineage(NodeId member, const Testimony& testimony) {
   forks_.erase(member);
 }
 
-// Compares this member's lineage again with the lineages that its peers sent in their handshakes. A fork is detectable
-// only once both sides have committed an entry after the point of divergence, which may happen after the handshake.
+// Checks again whether this member's log has diverged from a peer's, using the summary of log terms that each peer sent
+// in its handshake. A divergence is detectable only once both sides have committed an entry after it, which may happen
+// after the handshake.
 void Node::look_for_forks() {
   const Lineage own = lineage();
   for (const auto& [member, told] : told_lineages_) {
@@ -49,9 +50,11 @@ void Node::look_for_forks() {
   }
 }
 
-// Records a fork and returns true if the leader's entry at `index` conflicts with a committed entry. In a single
-// history, the current leader never has such a conflict. A deposed leader can conflict with entries that were fetched
-// from a follower of a later leader, so fetched entries are exempt.
+// Returns true, and records that the two logs have diverged, if the leader's entry at `index` conflicts with an entry
+// that this member has committed. Raft rules that out within a single history.
+//
+// Entries up to `fetched_commit_` are exempt. They were fetched from another follower and may come from a later term,
+// so a conflict may only mean that this leader has been deposed.
 bool Node::note_contradiction(NodeId leader, Index index, Term term) {
   const std::optional<Term> own = log_.term_at(index);
   if (!own || *own == term || index <= fetched_commit_ || index > surely_committed()) return false;
@@ -59,8 +62,9 @@ bool Node::note_contradiction(NodeId leader, Index index, Term term) {
   return true;
 }
 
-// True if the sender's log diverges from this member's. A fork that was detected in an append request, and not in a handshake,
-// is forgotten when the sender reaches a later term. If the logs still diverge, its next append request reveals that again.
+// Returns true if the sender's committed log is known to diverge from this member's. If that finding came from an
+// append request, it expires once the sender has reached a later term, and the function returns false. If the logs
+// still diverge, the sender's next append request reveals that again.
 bool Node::is_from_other_history(const Message& message) {
   const auto fork = forks_.find(message.from);
   if (fork == forks_.end()) return false;
@@ -74,15 +78,16 @@ void Node::add_fork(NodeId member, Fork fork) {
   forks_.insert_or_assign(member, fork);
   log_ends_.on_gone(member);
   if (leader_ == member) become_follower(hard_state_.term, NodeId{});
-  // Stop waiting for a missing entry that belongs to the other member's history, because this member will never receive
-  // it.
+  // `missing_` is a committed entry that this member has heard of but does not have. Stop waiting for it if it lies in
+  // the diverged part of `member`'s log, because this member will never receive it.
   const auto told = told_lineages_.find(member);
   if (missing_ && missing_->entry.index >= fork.index && told != told_lineages_.end() &&
       told->second.term_at(missing_->entry.index) == missing_->entry.term) {
     missing_.reset();
   }
-  // Advance the commit index as far as it is known, because this side of the fork may never get a leader that does so.
-  // The operator needs an up-to-date store of each history to choose between them.
+  // Advance the commit index as far as it is known. The members that share this log may be a minority, and then never
+  // get a leader that advances it. The operator needs an up-to-date store for each of the two diverged logs to choose
+  // between them.
   set_committed(surely_committed());
 }
 

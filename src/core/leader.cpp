@@ -9,8 +9,9 @@
 namespace whitewater::core {
 namespace {
 
-// The leader delays commit notifications to followers only after this many writes in quick succession. So a few writes
-// in a row, as from a test or a script, reach every member's store immediately.
+// Under load, the leader saves messages by sending the new commit index with the next entries instead of on its own. It
+// does so only after this many writes in quick succession, so that a few writes from a test or a script are still
+// applied on every member immediately.
 constexpr std::size_t burst_writes_min = 32;
 constexpr std::uint64_t entries_per_notice_delay = 8;
 constexpr std::uint64_t notice_delays_max = 4;
@@ -125,8 +126,9 @@ void Node::send_heartbeat(NodeId id, const Progress& progress, std::uint64_t rou
 
 void Node::send_heartbeats(bool is_due) {
   heartbeat_deadline_ = now_ + options_.heartbeat_interval;
-  // Stop holding entries back for a larger batch. They wait for a local write or a follower's acknowledgement, but the
-  // disk may be stalled and the acknowledgement may be lost.
+  // The leader holds new entries back to batch them until its previous disk write or a follower's acknowledgement
+  // completes. Release them with each heartbeat, because that may never happen if the disk has stalled or a message was
+  // lost.
   is_gathering_ = false;
   is_round_narrow_ = false;
   narrow_rounds_ = 0;
@@ -319,12 +321,13 @@ void Node::replicate() {
   WW_ASSERT(role_ == Role::leader);
   for (auto& [id, progress] : progress_) {
     if (is_forked(id)) continue;
-    // Entries may be held back to form a larger batch. But if the follower's clients wait for the new commit index, it
-    // is sent now, together with those entries.
+    // New entries may be held back to form a larger batch. Do not hold them back if this follower needs the new commit
+    // index to answer its own clients, because the same append carries that index.
     const bool waits = progress.commit_sent() < std::min(progress.awaited(), committed_);
     if (waits || !gathers_for(progress)) send_window(id, progress);
-    // Tell the follower that entries which its clients wait for are now durable on the leader (a promise). This append
-    // has no entries, so it needs no room in the flow-control window.
+    // If this follower and the leader form a majority, tell the follower which of the writes that it forwarded are now
+    // durable on the leader. It can then commit them without another round trip. This append has no entries, so it
+    // needs no room in the flow-control window.
     if (!due_promise(id, progress).is_zero()) send_append(id, progress, {});
   }
   if (!is_gathering_ || gathered_bytes_ >= options_.gathered_bytes_max) gathered_bytes_ = 0;
@@ -450,8 +453,8 @@ void Node::on_read_index_request(const Message& message, const ReadIndexRequest&
     send(message.from, ReadIndexResponse{request.tag, true, Index(0)});
     return;
   }
-  // Mark the follower as waiting for this index. The leader then sends it the commit index together with the response,
-  // or while the ReadIndex round is running.
+  // The follower can serve its read only once it knows that the read index is committed. Record that it needs this
+  // index, so that the leader does not delay sending it the commit index.
   note_awaited(message.from, read_index());
   // The request proves that its sender was still in this term after the read began. So no heartbeat round is needed if
   // the sender and this leader form a majority.
@@ -476,8 +479,8 @@ void Node::maybe_start_read_round() {
   if (!follows_last || is_pipelined || confirmed_by_.empty() || narrow_rounds_ == narrow_rounds_max) {
     return send_heartbeats(false);
   }
-  // Send this round only to the voters that confirmed the previous one. A majority must still respond, so this is as
-  // safe as sending it to all members.
+  // Send the heartbeats of this ReadIndex round only to the voters whose responses completed the previous round. A
+  // majority must still respond, so this is as safe as sending them to all members.
   is_round_narrow_ = true;
   ++narrow_rounds_;
   const std::uint64_t round = begin_round();
