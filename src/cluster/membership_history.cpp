@@ -94,11 +94,14 @@ std::int64_t MembershipHistory::without_vote_since(std::uint64_t id) const {
 
 std::optional<std::uint32_t> MembershipHistory::lowest_ordinal(std::string_view stem) const {
   std::optional<std::uint32_t> lowest;
-  for (const MembershipEvent& event : events_) {
-    const std::string name = discovery::pod_name_of(event.name.substr(0, event.name.rfind(':')));
+  const auto consider = [&](const std::string& address) {
+    const std::string name = discovery::pod_name_of(address.substr(0, address.rfind(':')));
     const auto ordinal = discovery::ordinal_of(name);
     if (ordinal && discovery::stem_of(name) == stem) lowest = std::min(lowest.value_or(*ordinal), *ordinal);
-  }
+  };
+  for (const MembershipEvent& event : events_) consider(event.name);
+  // A member has no event if it was already in the cluster when this history began, and has not changed since.
+  for (const core::Member& member : last_.members()) consider(member.name);
   return lowest;
 }
 

@@ -47,8 +47,8 @@ class MembershipHistory {
   // Returns the Unix time in seconds at which member `id` was last demoted or joined as a learner. Returns 0 if the
   // history has no such event.
   [[nodiscard]] std::int64_t without_vote_since(std::uint64_t id) const;
-  // Returns the lowest pod ordinal among the members named `<stem>-<ordinal>` in the recorded membership changes, or
-  // nullopt if no such member appears in them.
+  // Returns the lowest pod ordinal among the members that are named `<stem>-<ordinal>`, or nullopt if there is none. It
+  // considers the current members and all members that appear in the recorded membership changes.
   [[nodiscard]] std::optional<std::uint32_t> lowest_ordinal(std::string_view stem) const;
   // Returns the recorded events, oldest first. There are at most history_events_max.
   [[nodiscard]] const std::deque<MembershipEvent>& events() const { return events_; }

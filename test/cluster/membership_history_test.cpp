@@ -88,6 +88,18 @@ TEST_CASE("S136: only the history's writer touches the file, and may do so after
   CHECK(MembershipHistory(folder.file).events().size() == 3);
 }
 
+TEST_CASE("the lowest ordinal also counts members that were there before the history began") {
+  // A restored member, or one that joined by a snapshot, has no events for the initial members. If it reported 4 as
+  // the first ordinal, `whitewater scale` would remove the members below 4, whose pods are the ones that stay.
+  MembershipHistory history("");
+  history.on_base(configuration({1, 2, 3, 4, 5}, {}, ""));
+  history.on_configuration(at(9, configuration({1, 2, 3, 5}, {4}, "")), 10);
+  CHECK(history.lowest_ordinal("ww") == 1U);
+  history.on_configuration(at(10, configuration({2, 3, 5}, {4}, "")), 11);
+  CHECK(history.lowest_ordinal("ww") == 1U);
+  CHECK(!history.lowest_ordinal("other"));
+}
+
 TEST_CASE("the history is bounded, in memory and in the file") {
   const Folder folder;
   MembershipHistory history(folder.file);
