@@ -18,8 +18,8 @@ namespace whitewater::founding {
 
 inline constexpr std::size_t founders_max = core::configuration_members_max;
 using discovery::token_bytes_max;
-inline constexpr std::size_t advertise_bytes_max =
-    core::member_name_bytes_max;  // The Raft configuration stores the advertised "host:port" as the member's name.
+// The Raft configuration stores the advertised "host:port" as the member's name, so both have the same limit.
+inline constexpr std::size_t advertise_bytes_max = core::member_name_bytes_max;
 
 struct Founder {
   std::string name;  // The member's name, such as "whitewater-0" or the machine's host name.

@@ -20,9 +20,8 @@ inline constexpr std::size_t kubernetes_body_bytes_max = 16UL << 20;
 // The size limit of one watch event. A pod takes a few kilobytes, although etcd, and therefore the API server, allows
 // objects of up to 1.5 MiB.
 inline constexpr std::size_t kubernetes_line_bytes_max = 1UL << 20;
-inline constexpr std::size_t kubernetes_pods_max =
-    // The maximum number of pods that discovery tracks, including finished pods and pods without an address.
-    4 * candidates_max;
+// The maximum number of pods that discovery tracks, including finished pods and pods without an address.
+inline constexpr std::size_t kubernetes_pods_max = 4 * candidates_max;
 // The length limit of a resource version, a uid or a status message.
 inline constexpr std::size_t kubernetes_text_bytes_max = 512;
 inline constexpr std::size_t kubernetes_continue_bytes_max = 8UL << 10;

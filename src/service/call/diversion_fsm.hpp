@@ -105,10 +105,9 @@ class DiversionFsm {
     bool has_stream = false;
     bool have_watches_moved = false;
     RefusedCalls refused{};
-    std::vector<Refused>
-        // The calls that this member refused at first, and served when the client retried them here. Their retries
-        // still count as evidence that the client has no other endpoint.
-        served{};
+    // The calls that this member refused at first, and served when the client retried them here. Their retries
+    // still count as evidence that the client has no other endpoint.
+    std::vector<Refused> served{};
     // How often the client has retried refused calls at this member, since it last seemed to retry one elsewhere. A
     // high count means that it has no other endpoint.
     unsigned returns = 0;
