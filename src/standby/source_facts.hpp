@@ -21,31 +21,31 @@ namespace whitewater::standby {
 
 struct Failure {
   enum class Kind : std::uint8_t {
-    // The replicated cluster was unavailable, and has certainly not executed the request.
+    // The standby's source cluster was unavailable, and has certainly not executed the request.
     unreachable,
-    // The replicated cluster may or may not have executed the request.
+    // The standby's source cluster may or may not have executed the request.
     unknown,
-    // The replicated cluster has rejected the request with the error in `Failure::status`.
+    // The standby's source cluster has rejected the request with the error in `Failure::status`.
     refused,
     // The response came from a different cluster than the one that this standby replicates.
     foreign,
-    // The replicated cluster was restored from a backup or has lost writes, so its history differs from this standby's
-    // copy.
+    // The standby's source cluster was restored from a backup or has lost writes, so its history differs from the
+    // standby's.
     restored,
     // The fault is in this standby and not in the cluster that it replicates. For example, an entry that it proposed to
     // its own Raft log may not have committed.
     local,
-    // A command was built for an earlier state of this standby cluster's store, and no longer applies to the current
-    // one.
+    // The standby's state changed while the operation was in progress, so the operation no longer applies. For example,
+    // a proposed log entry no longer fits the standby's store. This is not reported to the operator.
     out_of_step,
   };
   Kind kind = Kind::unreachable;
   std::string text;  // A message for the operator, with the cause and the next step. It never contains a key.
   api::Status status{};
-  // For the kind `unreachable`: true if the replicated cluster's host name does not resolve or nothing listens at its
-  // address, as opposed to a timeout.
+  // For the kind `unreachable`: true if the host name of the standby's source cluster does not resolve, or if nothing
+  // listens at its address. It is false after a timeout.
   bool is_absent = false;
-  // True if the replicated cluster rejected the request because the auth token is missing or has expired.
+  // True if the standby's source cluster rejected the request because the auth token is missing or has expired.
   bool wants_login = false;
 };
 // Returns whether `status` is the given etcd error. It compares the messages, because several of etcd's errors share a
@@ -61,8 +61,8 @@ using Answer = boost::system::result<T, Failure>;
 struct Sighting {
   std::uint64_t cluster = 0;
   kv::Revision revision = 0;
-  // The Raft commit index of the member that served the linearizable read, requested just after that read. It is
-  // nullopt if it is unknown.
+  // The Raft commit index of the standby's source cluster, or nullopt if it is unknown. The standby reads `revision`
+  // first, and then requests this index from the same member.
   std::optional<std::uint64_t> index{};
 };
 
@@ -70,8 +70,8 @@ struct Sighting {
 // response against it.
 struct Expectation {
   base::ClusterId own_cluster;
-  // The cluster id, Raft index and revision that the replicated cluster had when this standby last loaded a full
-  // snapshot of it. All are zero before the first load.
+  // Identifies the last full snapshot that this standby loaded from its source cluster, by cluster id, Raft index and
+  // revision. All three are zero before the first load.
   kv::SourceMark mark;
   kv::Revision revision = 0;
   bool has_auth = false;
@@ -87,7 +87,7 @@ struct Expectation {
 // does not return them.
 struct SourceUsers {
   bool is_enabled = false;
-  // The auth revision of the replicated cluster. etcd 3.4 does not report it, so changes are then detected from
+  // The auth revision of the standby's source cluster. etcd 3.4 does not report it, so changes are then detected from
   // `roles_of_users` and `permissions_of_roles` instead.
   std::optional<std::uint64_t> revision{};
   std::map<std::string, std::set<std::string, std::less<>>> roles_of_users{};
@@ -101,13 +101,14 @@ struct SourceView {
   Sighting sighting;
   std::uint64_t term = 0;
   std::string version{};
-  // The member ids for which the replicated cluster has a CORRUPT alarm.
+  // The member ids for which the standby's source cluster has a CORRUPT alarm.
   std::vector<std::uint64_t> corrupt_alarms{};
-  // The compaction revision of the replicated cluster, or -1 if it has not compacted further than this standby copy.
+  // The compaction revision of the standby's source cluster, or -1 if the source has not compacted further than the
+  // standby.
   kv::Revision compacted = -1;
-  // The ids of the replicated cluster's leases, in ascending order.
+  // The ids of the leases in the standby's source cluster, in ascending order.
   std::vector<kv::LeaseId> leases{};
-  // The replicated cluster's revision when its leases were listed.
+  // The revision of the standby's source cluster at the time when `leases` was listed.
   kv::Revision revision = 0;
   std::optional<SourceUsers> users{};
 };
@@ -118,13 +119,14 @@ struct FenceView {
   kv::Revision revision = 0;
   std::uint64_t term = 0;
   bool is_fenced = false;
-  // The ids of the leases in the formerly replicated cluster, in ascending order, or nullopt if they were not listed.
+  // The ids of the leases in the cluster that this standby took over from, in ascending order. It is nullopt if the
+  // leases were not listed.
   std::optional<std::vector<kv::LeaseId>> leases{};
 };
 
 struct LeaseTime {
   kv::LeaseId id = 0;
-  // The granted TTL, or 0 if the replicated cluster has no such lease.
+  // The granted TTL, or 0 if the standby's source cluster has no lease with this id.
   std::int64_t ttl_seconds = 0;
   // The remaining time, rounded towards zero. It is negative if the lease has expired but etcd cannot revoke it,
   // because a CORRUPT alarm blocks writes.
@@ -137,23 +139,23 @@ struct LeaseTime {
 // replicates.
 struct Reach {
   bool can_follow = false;
-  // The addresses at which the replicated cluster responds, whether or not it has a leader.
+  // The addresses at which the standby's source cluster responds, whether or not it has a leader.
   std::vector<std::string> answering{};
-  // The addresses that neither respond nor refuse the connection. A member of the replicated cluster may still be
+  // The addresses that neither respond nor refuse the connection. A member of the standby's source cluster may still be
   // running there.
   std::vector<std::string> silent{};
-  // Whether this member knows the member list of the replicated cluster. If so, it has also tried to connect to the
-  // members that the option source_endpoints omits.
+  // True if this standby member knows the member list of its source cluster. It has then tried to connect to every
+  // source member, including those that the option source_endpoints omits.
   bool knows_members = false;
-  // False if this member has no address of the replicated cluster, because the option source_endpoints is empty. The
-  // field is not serialized, because a member sends this struct to its peers only if the option is set.
+  // False if this standby member has no address of its source cluster, because the option source_endpoints is empty.
+  // The field is not serialized, because a member sends this struct to its peers only if the option is set.
   bool can_ask = true;
 };
 struct MemberReach {
   base::NodeId id;
   std::string name;
-  // The result of the member's attempt to connect to the replicated cluster, or nullopt if the member has not reported
-  // one.
+  // The result of this standby member's attempt to connect to the standby's source cluster, or nullopt if the member
+  // has not reported a result.
   std::optional<Reach> reach;
 };
 // For each member of a standby cluster, whether it can reach the source cluster that it replicates. The leader comes
@@ -169,13 +171,13 @@ struct SourceMetrics {
 };
 struct Scrape {
   std::vector<SourceMetrics> members{};
-  // The names of the replicated cluster's members whose metrics could not be read.
+  // The names of the members of the standby's source cluster whose metrics could not be read.
   std::vector<std::string> missing{};
   // Whether this cluster reaches the cluster that it replicates through grpc-proxy. The proxy makes reads and watches
   // of its own, which look like those of clients in the metrics.
   bool is_behind_proxy = false;
-  // Whether the Range requests counted in the replicated cluster's metrics include those that this standby sent to
-  // replicate it. Normally they do not (see Connection::range()).
+  // True if the standby's own Range requests are counted in the metrics of its source cluster, like those of any other
+  // client. Normally they are not (see Connection::range()).
   bool counts_own_reads = false;
 };
 
@@ -191,8 +193,9 @@ struct Audit {
 // replicates, before it takes over. Each attempt to take over has its own id, so disarming the alarm of one attempt
 // leaves that of the next in place.
 [[nodiscard]] std::uint64_t fence_id(base::ClusterId own_cluster, std::uint32_t attempt);
-// The inverse of fence_id(). `alarm` is the member id in a CORRUPT alarm of the replicated cluster. Returns the number
-// of the takeover attempt in which this standby raised that alarm, or nullopt if it did not raise it.
+// The inverse of fence_id(). `alarm` is the member id in a CORRUPT alarm of the standby's source cluster. The standby
+// raises such an alarm in each attempt to take over. Returns the number of that attempt, or nullopt if this standby did
+// not raise the alarm.
 [[nodiscard]] std::optional<std::uint32_t> attempt_of(base::ClusterId own_cluster, std::uint64_t alarm);
 inline constexpr std::uint32_t attempts_max = kv::fence_attempt_mask;
 // Returns a message that describes a CORRUPT alarm which this standby did not raise, and tells the operator what to do.

@@ -81,8 +81,8 @@ bool shows_same_users(const SourceUsers& source, const kv::AuthTable& own) {
          std::ranges::equal(source.permissions_of_roles, own.roles(), is_same_role);
 }
 
-// The auth settings are added to `changes` before the roles and users. The changes may be split over several log
-// entries, and auth must not stay disabled until the last of them is applied.
+// The auth settings are added to `changes` before the roles and users, because the changes may be split over several
+// log entries. If the settings came last, the standby would run without auth while it applies the earlier entries.
 Answer<void> add_user_changes(const backup::Tables& own, const backup::Tables& source, const std::string& token_key,
                               kv::MirrorTables& changes) {
   if (own.auth.is_enabled != source.auth.is_enabled || own.auth.revision != source.auth.revision) {

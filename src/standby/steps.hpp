@@ -25,11 +25,13 @@ class RecordSteps {
   RecordSteps(kv::RecordId position, TakeCommand take) : step_{position}, take_(std::move(take)) {}
 
   void add(kv::LoadedRecord record);
-  // Emits the records added since the last flush as one log command. Returns the id of the last record that the store
-  // will hold after applying all commands emitted so far (kv::Store::position()).
+  // Encodes the records passed to add() since the last flush as one Raft log command, and passes it to `take_`. Returns
+  // the id of the last record that the standby's store will hold once it has applied all commands so far
+  // (kv::Store::position()).
   kv::RecordId flush();
-  // Call this after emitting a command that writes a lease, user or role record. Such records sort after all key
-  // records of their revision, so the next command must continue from the end of that revision.
+  // Call this after inserting a command with lease, user or role records between two batches of key records. Each batch
+  // must state the id of the last record stored before it. Lease, user and role records sort after all keys of their
+  // revision, so this function advances that id past those keys.
   void end_revision() { step_.after = {flush().main, kv::record_sub_lease}; }
 
  private:
