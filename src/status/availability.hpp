@@ -59,43 +59,45 @@ namespace calls {
 // The states in which a member's data does not belong to the cluster that clients want to reach. The member then
 // refuses every API method, except those that an operator needs to examine it and save its data (service::Dispatcher).
 inline constexpr CallClass any = CallClass() | Obstacle::outranked | Obstacle::diverged;
-// The states in which a member cannot use its store at all. Waiting for a read index needs nothing more, so a member
-// that is still catching up may do that.
+// The states in which a member cannot use its store at all. Catching up with the leader is not one of them, so a member
+// that lags can still accept a linearizable read and wait for the read index.
 inline constexpr CallClass store = CallClass() | Obstacle::no_replica | Obstacle::store_damaged;
 inline constexpr CallClass login = store | Obstacle::enabling_auth;
-// The states in which a member refuses ordinary client requests. It must catch up first, because a stale store could
-// wrongly report that auth is off or that a key does not exist.
+// The states in which a member refuses ordinary client requests: its store is unusable, or it is still catching up
+// after a start. A stale store could wrongly report that auth is off or that a key does not exist.
 inline constexpr CallClass client = store | Obstacle::catching_up;
 inline constexpr CallClass keys = client | Obstacle::standby_loading;
-// The states in which a member refuses to save a snapshot. A member whose log has forked, or whose cluster must yield
-// to a second one, still saves snapshots, so that an operator can keep its data before discarding it.
+// The states in which a member refuses to save a snapshot. `diverged` (a forked log) and `outranked` (a duplicate
+// cluster that must be discarded) are left out on purpose, so that an operator can save the data before deleting it.
 inline constexpr CallClass snapshot = client | Obstacle::disputed | Obstacle::read_only;
 // The states in which a member refuses writes. A standby cluster does not refuse them, because it forwards them to the
 // cluster that it replicates.
 inline constexpr CallClass write = snapshot | any;
 inline constexpr CallClass backup = write | Obstacle::standby_loading;
-// The states in which a member refuses to change users, or to raise or clear the CORRUPT alarm that blocks writes. A
-// standby cluster forwards ordinary writes to the cluster that it replicates, but refuses these requests.
+// The member states that block two kinds of requests: changes to users, and changes to the CORRUPT alarm that blocks
+// writes. Being a standby is one of these states, because a standby forwards only ordinary writes to its source
+// cluster.
 inline constexpr CallClass never_forwarded = client | any | Obstacle::standby;
 
 }  // namespace calls
 
-// The states in which a member fails its readiness probe but still accepts the requests that reach it. None of them can
-// cause a wrong response.
+// The states in which a member fails its readiness probe but does not refuse requests up front. Serving in these states
+// is safe, because a request either gets a correct response or fails later.
 inline constexpr CallClass served_anyway =
     CallClass() |
-    // `fenced` means that a standby cluster has blocked writes here in order to take over. This member may not know yet
-    // that the block was lifted, so it accepts a write, and the check happens when the write is applied.
+    // `fenced` means that a standby cluster has blocked writes here in order to take over. This member may lag and not
+    // know that the block was lifted. So it proposes each write anyway, and the store rejects the write at apply time
+    // if the block is still in place.
     Obstacle::fenced |
-    // A member that lags or is cut off cannot return a wrong result. Writes and linearizable reads go through the
-    // leader, or through the cluster that a standby replicates, and fail if that is unreachable.
+    // In the following states a member lags or is cut off, but can safely keep serving. Its writes and linearizable
+    // reads go through the leader, or through a standby's source cluster, so they either succeed correctly or fail.
     Obstacle::stale_standby | Obstacle::not_member | Obstacle::learner | Obstacle::no_leader | Obstacle::behind |
     Obstacle::disk_stalled |
     // A member with a damaged record or a failed store read keeps serving, because only the requests that touch the
     // faulty record fail.
     Obstacle::damage_reported | Obstacle::store_failed |
-    // `unchecked` means that the member's store has not been compared with its peers' since startup. Requests are
-    // already refused during that time, because the member also has the state `catching_up`.
+    // `unchecked` means that the member's store has not been compared with its peers' since startup. This state need
+    // not refuse requests itself, because the member also stays in the state `catching_up` until the comparison ends.
     Obstacle::unchecked |
     // `overloaded` and `draining` refuse nothing, because the member should serve its existing clients as long as it
     // can. Its failing readiness probe directs new clients to other members.
@@ -142,7 +144,8 @@ struct ServingState {
         when(waits_for_auth, enabling_auth) | when(is_disputed, disputed) | when(is_read_only, read_only) |
         when(is_loading, standby_loading) | when(is_standby, standby) | when(is_fenced, fenced);
     const std::uint32_t refusing = present & call.obstacles;
-    // Isolate the lowest set bit, which is the first obstacle that applies.
+    // Isolate the lowest set bit. If several member states refuse the request, this picks the one that comes first in
+    // the enum Obstacle.
     return static_cast<Obstacle>(refusing & -refusing);
   }
   [[nodiscard]] constexpr bool serves(CallClass call) const { return obstacle_to(call) == Obstacle::none; }

@@ -246,7 +246,8 @@ void add_quotas(const DoctorInput& in, Findings& findings) {
 }
 
 void add_bootstrap(const DoctorInput& in, Findings& findings) {
-  // If the other cluster takes precedence over this one, a failed health check already reports it.
+  // Report a second cluster that discovery has found among the peer addresses. Skip this if the second cluster takes
+  // precedence over this member's (`is_outranked`), because a failed health check reports that case.
   if (!in.bootstrap.other_cluster.empty() && !in.health.serving.is_outranked) {
     findings.push_back({Severity::problem, bootstrap_subject,
                         in.bootstrap.rivalry.empty()
@@ -427,7 +428,8 @@ void add_config(const DoctorInput& in, Findings& findings) {
          "correct " + config.path +
              " before anything restarts this member; until then it goes on with the options that it has. Members that "
              "share the file are in the same danger"});
-    // Return before the advice to restart, because the member would not start with the invalid options file.
+    // Do not also advise a restart to apply changed options, because the member would not start with an invalid options
+    // file.
     return;
   }
   if (config.waiting_for_restart.empty()) return;

@@ -82,8 +82,8 @@ struct DoctorInput {
     std::string path;
     std::string filesystem;
     bool is_volatile = false;  // True if the data directory is lost together with the container or the pod.
-    // A warning that synced data may be lost because another program or a server holds the file system's data. It is
-    // empty if there is no such risk.
+    // A warning that the data directory is on a file system that may lose synced data, such as a network or FUSE mount.
+    // It is empty if there is no such risk.
     std::string sync_risk;
     // A warning that this member's disk has gone back to an older state and lacks log entries that it once had. It is
     // empty unless the member has detected that since its start.
@@ -123,7 +123,8 @@ struct DoctorInput {
     bool is_scaled_in = false;  // True if the peer's ordinal is outside the StatefulSet's current range of replicas.
     // The time since the peer announced that it was shutting down. It is nullopt if the peer has been heard from since.
     std::optional<std::int64_t> stopped_ms;
-    // The time since discovery stopped listing the peer while it still lists other members.
+    // How long the peer has been missing from the results of peer discovery. It is nullopt if the peer is listed, or if
+    // discovery lists no members at all.
     std::optional<std::int64_t> absent_ms;
     base::Symptom symptom = base::Symptom::none;
     bool is_ready = true;
@@ -134,8 +135,9 @@ struct DoctorInput {
   };
   // The state of etcd's default client port 2379, which etcd's users try first.
   struct EtcdPort {
-    std::string open_at;  // The addresses at which the port is open, or empty if it is not open.
-    std::string reason;   // Why the port is not open.
+    // The addresses at which this member listens on etcd's default client port 2379, or empty if there are none.
+    std::string open_at;
+    std::string reason;  // Why this member does not listen on etcd's default client port 2379.
   };
   struct Certificate {
     std::int64_t expires_unix_s = 0;  // The certificate's expiry time, or 0 if there is no certificate.
@@ -163,7 +165,8 @@ struct DoctorInput {
     bool bypasses_certificates = false;
   };
   struct Clients {
-    // True if the memory for clients is so full that clients that use much of it are refused, or soon will be.
+    // True if the memory budget for client connections is nearly used up. The clients that use the most memory are then
+    // refused, or soon will be.
     bool is_crowded = false;
     std::string largest;  // A description of the client that holds the most memory, and of what it holds it for.
     // The last client that was cut off to free memory, usually because it had stopped reading. It is empty if none was

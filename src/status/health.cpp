@@ -264,8 +264,9 @@ Text refusal_of_clients(const HealthInput& input) {
   for (const Check* check : {&serializable_read_check, &serving_check, &not_draining_check}) {
     if (Text error = check->run(input); !error.empty()) return error;
   }
-  // Until this member has caught up, `serving_check` does not report that auth is still being enabled or that a standby
-  // cluster is still loading its data. Clients may be refused for those reasons anyway, so ask ServingState directly.
+  // The checks above miss the reasons for which a member refuses clients before it has caught up with its leader, such
+  // as auth that is still being enabled. ServingState makes the actual decision to refuse, so get those reasons from
+  // there.
   switch (input.serving.obstacle_to(calls::keys | Obstacle::enabling_auth)) {
     case Obstacle::none:
       return {};

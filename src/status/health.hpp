@@ -62,7 +62,7 @@ struct HealthInput {
   // The applied and committed indexes are used only in the message that the member is catching up.
   std::uint64_t applied_index = 0;
   std::uint64_t committed_index = 0;
-  // The time since the event loop's previous iteration, measured before this probe woke the loop.
+  // The time since the event loop last ran its periodic tick. A large value means that the loop was stalled.
   std::int64_t event_loop_gap_ms = 0;
   // The age of the oldest log write that has not completed, or 0 if no write is late.
   std::int64_t disk_stalled_ms = 0;
@@ -134,8 +134,9 @@ struct CheckResult {
 [[nodiscard]] std::vector<CheckResult> run_checks(ProbeKind kind, const HealthInput& input);
 // Returns the message that the probes show for `obstacle`, or an empty string if the obstacle does not apply.
 [[nodiscard]] std::string report_of(Obstacle obstacle, const HealthInput& input);
-// Returns true if the member turns down clients for a reason that etcd has no alarm for: it is draining or overloaded,
-// another cluster takes precedence, or its log has forked.
+// Returns true if clients should avoid this member for a reason that etcd has no alarm for. That is so if the member is
+// draining or overloaded, if its log conflicts with the other members' logs, or if it belongs to a duplicate cluster
+// that must be discarded.
 [[nodiscard]] bool sends_clients_away(const HealthInput& input);
 // Returns true if this member knows that its cluster is a standby which is still loading its copy of the cluster that
 // it replicates. The member can know that only after it has caught up with its own leader.

@@ -44,8 +44,9 @@ std::vector<std::string> lasting_peer_names(const DoctorInput& input) {
       names.push_back(peer.name);
       continue;
     }
-    // With discovery by one DNS name, a member whose container was removed by a scale-in remains in the Raft
-    // configuration as a learner for a while. So an unreachable learner is not counted there.
+    // If peers are discovered through one DNS name, a member that a scale-in has removed stays in the Raft
+    // configuration as a learner for a while. So in that mode, an unreachable learner does not count towards the
+    // cluster's size.
     const bool is_scaled_in = input.discovery.method == "dns-name" && !peer.votes;
     // An old member and the new one that replaces it can both be unreachable, for example while the new one restarts.
     // The cluster will keep only one of them, so the pair counts as one member in the cluster's size.

@@ -17,8 +17,8 @@ namespace whitewater::status {
 
 // The HTTP target that requests only the responding member's own row of the table of members.
 inline constexpr std::string_view own_row_target = "/whitewater/members?self=1";
-// The HTTP header that asks a member to include its MemberStats in its row. It is a header because earlier versions
-// ignore an unknown header, but would not recognize a changed target.
+// An HTTP request header for GET /whitewater/members that asks for MemberStats in the response. It is not a query
+// parameter because earlier versions ignore an unknown header, but would not recognize a different URL.
 inline constexpr std::string_view stats_field = "whitewater-stats";
 
 // An unresponsive member that the leader plans to remove, and the time of the planned removal.

@@ -72,10 +72,11 @@ class Histogram {
   [[nodiscard]] std::span<const std::uint64_t> counts() const { return counts_; }
 
  private:
-  // Shifting a double's bits right by this amount leaves its exponent and top mantissa bit, which form its slot in the
-  // lookup table.
+  // Shifting a double's bits right by this amount leaves its exponent and top mantissa bit. Those bits select an
+  // element of `first_`, the table that maps a value's magnitude to a histogram bucket.
   static constexpr std::uint64_t slot_shift = 51;
-  // The lowest slot in the lookup table stands for 2^-40, which as seconds is less than a nanosecond.
+  // The exponent and top mantissa bit of the double 2^-40, the smallest magnitude that the histogram's bucket lookup
+  // distinguishes. That is small enough for latencies, because 2^-40 seconds is less than a nanosecond.
   static constexpr std::uint64_t slot_lowest = std::uint64_t{1023 - 40} << 1;
   // The size of `first_`, the table that maps a value's magnitude to a bucket. It has two slots for each of the 88
   // powers of two from 2^-40 to 2^48.

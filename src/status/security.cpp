@@ -73,7 +73,8 @@ void add_security(const DoctorInput& input, std::vector<Finding>& findings) {
   add_certificate("clients", input.certificate, input.unix_s, findings);
   add_certificate("members", security.of_members, input.unix_s, findings);
   if (!security.distrust.empty()) {
-    // The failed authentication is listed first, because it causes all other findings about that peer.
+    // A peer that fails authentication is only a warning while the cluster still has a leader. The finding is inserted
+    // at the front, because it explains all other findings about that peer.
     const Severity severity = input.health.is_leader_known ? Severity::warning : Severity::problem;
     findings.insert(
         findings.begin(),

@@ -33,21 +33,21 @@ struct StandbyOrder {
   // An id that links a `promote` request, which makes a standby cluster take over, to the `check` request that found
   // the takeover safe. Both must carry the same non-zero value.
   std::uint64_t ticket = 0;
-  // True if this standby cluster may take over even though some clients still use the replicated cluster directly.
+  // True if this standby may take over even though some clients still use its source cluster directly.
   bool accepts_clients = false;
   // The revision at which `verify` compares the keys. It is 0 in the request for the first page.
   std::uint64_t revision = 0;
-  // For the action `verify`, which compares the keys with the replicated cluster page by page: the first key of the
-  // requested page.
+  // The first key of the requested page, for the action `verify`. That action compares the standby's keys with those of
+  // its source cluster, one page at a time.
   std::string key{};
   // True if this standby cluster may take over even though its configured limits are lower than those of the cluster
   // that it replicates.
   bool accepts_limits = false;
-  // True if the action `check` should not look for clients that still use the replicated cluster. It then only checks
-  // that this cluster's limits are high enough, and that the replicated cluster's members hold the same data.
+  // True if the action `check` should not look for clients that still use the standby's source cluster. It then checks
+  // only that the standby's limits are high enough, and that the source's members hold the same data.
   bool only_compares = false;
-  // For the action `status`: true if the descriptions of clients that still use the replicated cluster should include
-  // examples of their keys.
+  // For the action `status`: true if the response should include examples of the keys that clients still access
+  // directly at the standby's source cluster.
   bool names_keys = false;
   // True if a follower sends this `status` request to its leader. The response then includes StandbyLeader::writers and
   // StandbyLeader::source_urls. The follower keeps them, so that they are not lost if it becomes the leader.
@@ -80,32 +80,32 @@ struct StandbyLeader {
   std::uint64_t done_bytes = 0;
   // The total number of bytes that the current step has to process, or 0 if it is unknown.
   std::uint64_t total_bytes = 0;
-  // True if the replicated cluster has a CORRUPT alarm, not counting the one that this standby raises there to block
-  // writes when it takes over.
+  // True if the standby's source cluster has a CORRUPT alarm. The alarm that the standby itself raises there, to block
+  // writes when it takes over, does not count.
   bool has_source_alarm = false;
   // After this standby cluster has taken over, a message for the operator on whether the cluster that it replicated
   // still runs, and whether writes there are blocked.
   std::string guard{};
   // After this standby cluster has taken over, true if the cluster that it replicated is considered to be shut down.
   bool is_source_gone = false;
-  // Descriptions of the clients that still use the replicated cluster directly. Key names appear here and in `caveats`
-  // only when this struct is the response to an operator's command (StandbyOrder).
+  // Descriptions of the clients that bypass this standby and use its source cluster directly. These texts and `caveats`
+  // mention the clients' keys only in the response to an operator's command (StandbyOrder).
   std::vector<std::string> other_clients{};
-  // Warnings that the list `other_clients` may be incomplete, for example because the replicated cluster's metrics
-  // cannot be read.
+  // Warnings that the list `other_clients` may be incomplete, for example because the metrics of the standby's source
+  // cluster cannot be read.
   std::vector<std::string> caveats{};
   // The fields from here on are set only in the response to a command (StandbyOrder). `refusal` says why the command
   // was refused, and is empty if it was accepted.
   std::string refusal{};
   bool is_pending = false;  // True if `refusal` is temporary, so that the command can be retried.
   bool has_checked = false;
-  // Before a standby cluster takes over, it checks that no client has used the replicated cluster directly for a while.
-  // This is the remaining time of that wait.
+  // Before a standby takes over, it waits until no client has used its source cluster directly for a while. This is the
+  // remaining time of that wait.
   std::uint64_t wait_ms = 0;
   std::vector<std::string> obstacles{};
   std::string may_be_missing{};
   std::optional<SourceWriters> writers{};
-  std::vector<std::string> source_urls{};  // The URLs that the members of the source cluster advertise.
+  std::vector<std::string> source_urls{};  // The URLs that the members of the standby's source cluster advertise.
 };
 
 // The phase of a standby as it is shown to operators. The values up to `promoted` are the same as in kv::StandbyPhase.
@@ -134,14 +134,17 @@ struct StandbyReport {
   std::uint64_t revision = 0;
   std::uint64_t source_revision = 0;
   std::optional<std::uint64_t> lag_ms{};
-  std::uint64_t silence_ms = 0;  // The time since the source cluster last responded to this member.
-  std::string link_problem{};    // Why the source cluster does not respond to this member, or empty if it does.
+  // The time since this standby member last got a response from the cluster that the standby replicates.
+  std::uint64_t silence_ms = 0;
+  // Why this standby member gets no response from the cluster that the standby replicates, or empty if it does get
+  // responses.
+  std::string link_problem{};
   std::uint64_t restarts = 0;
   std::string restart_reason{};
   std::uint64_t attempts = 0;
   std::uint64_t promoted_revision = 0;
-  // The explanation of the current phase (kv::StandbyState::reason), which is one of these:
-  // - why this standby's last attempt to take over from the replicated cluster was rolled back
+  // An explanation of `phase` for the operator (kv::StandbyState::reason), which is one of these:
+  // - why this standby's last attempt to take over from its source cluster was rolled back
   // - why the histories of the two clusters have diverged
   // - which writes a forced takeover may have lost
   std::string reason{};
@@ -149,12 +152,12 @@ struct StandbyReport {
   // True if a standby cluster that replicates this one has blocked writes here, with a CORRUPT alarm, in order to take
   // over.
   bool is_fenced = false;
-  // True if the replicated cluster has auth enabled but this standby's store does not yet.
+  // True if the standby's source cluster has auth enabled, but the standby's own store does not yet.
   bool lacks_users = false;
-  // True if this cluster refuses to become a standby because it already has data, and that data was restored from a
-  // backup. It may then be an old copy of the cluster that it was told to replicate.
+  // True if `phase` is `refused` because this cluster already holds data from a restored backup. A cluster that has
+  // data cannot become a standby, even if the backup came from the cluster that it is configured to replicate.
   bool is_restored = false;
-  // True if the source cluster requires client certificates but this member's listeners do not.
+  // True if the cluster that this standby replicates requires client certificates, but this member's listeners do not.
   bool lacks_certificates = false;
   // True if this member serves clients that present no certificate, although the cluster that it replicates requires
   // one. The option allow_open_standby permits that.
@@ -173,16 +176,16 @@ struct ComparedPage {
   static constexpr std::size_t differences_max = 20;
 
   std::uint64_t revision = 0;
-  // The number of this standby's keys that were compared with the replicated cluster in this page of `whitewater
-  // standby verify`.
+  // The number of keys that were compared between the standby and its source cluster for one response. `whitewater
+  // standby verify` requests the comparison in pages of keys.
   std::uint64_t keys = 0;
   // The number of the standby's keys that were left to compare, including those of this page.
   std::uint64_t keys_left = 0;
   std::uint64_t difference_count = 0;
   std::vector<std::string> differences{};  // Descriptions of the first differences, up to `differences_max`.
   std::string next_key{};                  // The key at which the next page begins, or empty if this is the last page.
-  // The problems (`obstacles`) and warnings (`caveats`) from a separate check of the replicated cluster's members and
-  // limits. The command `whitewater standby verify` fills them in.
+  // The problems (`obstacles`) and warnings (`caveats`) from a separate check of the members and limits of the
+  // standby's source cluster. The command `whitewater standby verify` fills them in.
   std::vector<std::string> obstacles{};
   std::vector<std::string> caveats{};
 };

@@ -33,8 +33,8 @@ struct Top {
     // The growth and the writes under the prefix, as rates per minute. Each is nullopt if it is unknown.
     std::optional<std::int64_t> new_keys, new_bytes, writes;
     kv::CallLoad calls;
-    // The value by which the list that contains this prefix is sorted. It is 0 if the report comes from an earlier
-    // version.
+    // The sort key of this prefix in the ranking `largest`, `growing` or `busiest`. It is 0 if the server runs an
+    // earlier version, which does not send it.
     std::uint64_t score;
   };
   struct Keys {
