@@ -74,8 +74,9 @@ class BackupState final : public State {
   std::optional<backup::Time> received_at_;
 };
 
-// Visits the changes that the snapshot `file` holds for the revisions in `span`. If `span` begins before the snapshot's
-// history does, `fill` is first called for the missing revisions. Returns the part of `span` that remains to be read.
+// Visits the changes that the snapshot `file` holds for the revisions in `span`. If the snapshot has compacted the
+// first revisions of `span`, `fill` is called first to supply them. Returns the part of `span` after the last revision
+// visited, which the caller must read elsewhere.
 Span read_snapshot(const backup::SnapshotFile& file, kv::Revision revision, Span span, const Observer& observer,
                    const VisitChange& visit, const FillSpan& fill) {
   const Span held{std::max(span.after, file.compacted()), std::min(span.until, revision)};
@@ -198,11 +199,12 @@ Dated FolderSource::revision_at(backup::Time time, std::optional<kv::Revision> p
   }
   if (moment.is_behind)
     return {revision, fmt::format("{} was still catching up at that time, at revision {}", name(), revision)};
-  // A backup records an idle period only when that period ends, so it can look like a gap. The cluster was merely idle
-  // if the next incremental backup, or else the live cluster, is still at `revision`.
+  // If the backup received nothing around `time`, either the backup was down or the cluster was idle. The cluster was
+  // idle if the next incremental backup is still at `revision`. If there is no next one, the live cluster's revision
+  // decides.
   const bool is_unchanged = revision == (moment.next_time ? moment.next_revision : present.value_or(0));
-  // Check that the following incremental backup arrived on time. If it came late or never, some of its changes may have
-  // happened before `time`, and `revision` may be too old.
+  // Check that the backup had no outage between receiving `revision` and receiving the next changes. After an outage,
+  // changes made before `time` arrive with a later timestamp, so `revision` could be too old.
   const bool has_kept_up = moment.next_time && moment.is_current_at(*moment.next_time);
   if (is_unchanged || moment.time == time || (moment.obstacle.empty() && has_kept_up)) return {revision};
   const std::string next =

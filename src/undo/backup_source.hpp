@@ -12,7 +12,9 @@
 namespace whitewater::undo {
 
 struct Dated {
-  kv::Revision revision = 1;  // The newest revision that the backup had received by the requested time.
+  // The revision that corresponds to a wall-clock time given by the user: the newest one that a continuous backup had
+  // recorded by then.
+  kv::Revision revision = 1;
   // Why the cluster may already have been past `revision` at the time that the user asked for, such as a gap in the
   // backup. It is empty if `revision` is certain.
   std::string doubt{};

@@ -6,25 +6,27 @@
 namespace whitewater::undo {
 namespace {
 
-// The limit on the per-revision summaries (ticks) for one kind of change. When it is reached, adjacent ticks are merged
-// in pairs.
+// Key creations, updates and deletions are each counted in a list with one element (a tick) per revision. When a list
+// reaches this length, adjacent elements are merged in pairs to bound the memory.
 constexpr std::size_t ticks_max = 1UL << 16;
 constexpr std::size_t first_key_bytes_max = 200;
 // The maximum number of bursts (periods of unusually frequent changes) to report. It applies separately to added,
 // changed and deleted keys.
 constexpr int bursts_max = 5;
-constexpr int thresholds = 40;  // The number of density thresholds to try. Each is twice the previous one.
+// The number of rates of key changes that the search for bursts tries as a threshold. The first is the average rate,
+// and each further one is twice as high.
+constexpr int thresholds = 40;
 constexpr double burst_changes_min = 10;
 constexpr double density_ratio_min = 3;
 // A period counts as a burst of changes only if the log-likelihood ratio of "the rate was higher here" to "the rate was
 // constant" reaches this value. Random variation stays below it even over millions of changes.
 constexpr double evidence_min = 20;
-// A period counts as a burst of changes only if the history outside it is at least this fraction of its length.
-// Otherwise there is too little data to tell the normal rate of changes.
+// A burst of key changes is reported only if the rest of the history is at least this fraction of the burst's length.
+// Otherwise there is too little data to estimate the normal rate of changes.
 constexpr double rest_length_min = 0.1;
-// A burst (a period of unusually frequent changes) is extended to a neighbouring change that is within this time, or
-// within this many revisions if there are no timestamps. The gap must also be so short that, at the normal rate of
-// changes, its probability is at most `neighbour_chance_max`.
+// These limits decide whether a key change just outside a burst of changes is added to the burst. The change must be
+// within `neighbour_ms_max` of the burst, or within `neighbour_revisions_max` if there are no timestamps. Also, the
+// probability that ordinary traffic produces a change so close must be at most `neighbour_chance_max`.
 constexpr std::int64_t neighbour_ms_max = 10'000;
 constexpr kv::Revision neighbour_revisions_max = 100;
 constexpr double neighbour_chance_max = 0.05;
@@ -33,8 +35,9 @@ constexpr double neighbour_chance_max = 0.05;
 // picks the burst that is least likely to be chance, and then repeats the search without it.
 class BurstSearch {
  public:
-  // The distance between two changes is the fraction of all revisions that lies between them, plus the fraction of the
-  // total time. A revision without a timestamp is assumed to take the average time per revision.
+  // `ticks` holds the number of key changes per revision, in a history that has `revisions` revisions and ends at
+  // `last`. The constructor computes the weights for distance(), so that revisions and elapsed time each contribute
+  // half of the history's length. A revision without a timestamp is assumed to take the average time.
   BurstSearch(const std::vector<Stretch>& ticks, kv::Revision revisions, const Stretch::End& last)
       : ticks_(ticks),
         is_taken_(ticks.size()),
@@ -81,8 +84,8 @@ class BurstSearch {
     return (count_ - run.count + 0.5) / (length_ - length_of(run));
   }
 
-  // Returns the consecutive elements of `ticks_` in which the number of changes most exceeds the number expected at the
-  // rate `density` (Kadane's algorithm).
+  // Returns the period that has the largest surplus of key changes over the number expected at the rate `density`. This
+  // is a maximum-subarray search (Kadane's algorithm) over the per-revision counts in `ticks_`.
   [[nodiscard]] Run densest(double density) const {
     const auto surplus_of = [&](const Run& run) {
       return run.count == 0 ? -HUGE_VAL : run.count - density * length_of(run);
@@ -131,16 +134,17 @@ class BurstSearch {
   }
 
   const std::vector<Stretch>& ticks_;
-  // For each element of `ticks_`, whether it belongs to a burst (a period of unusually frequent changes).
+  // `ticks_` holds the number of key changes per revision. For each of its elements, this is true once the search has
+  // assigned the element to a burst of unusually frequent changes.
   std::vector<bool> is_taken_;
   // For each element of `ticks_`, whether it is in the same burst of changes as the previous element.
   std::vector<bool> continues_;
   double per_revision_;
   double per_ms_;
-  // The length of the searched history in the units of distance(), minus the periods that take_burst() has already
-  // picked.
+  // The length of the history outside the bursts of key changes found so far, in the units of distance().
   double length_;
-  // The number of changes in `ticks_`, minus those in the periods that take_burst() has already picked.
+  // The number of key changes outside the bursts found so far. Divided by `length_`, it gives the normal rate of
+  // changes.
   double count_ = 0;
 };
 

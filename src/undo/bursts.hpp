@@ -18,10 +18,11 @@ struct Stretch {
   struct End {
     kv::Revision revision = 0;
     std::optional<backup::Time> time{};
-    // The time from the first timestamped change in the history to `revision`. It never decreases, even if the clock
-    // went back.
+    // The time from the first timestamped change passed to Tally::add() until `revision`. It never decreases, even if
+    // the clock went back.
     std::int64_t elapsed_ms = 0;
-    // How many of the history's revisions up to `revision` have no known timestamp.
+    // The number of revisions of unknown duration between the first change passed to Tally::add() and `revision`. A
+    // duration is unknown if a timestamp is missing.
     kv::Revision untimed = 0;
   };
   Kind kind = Kind::added;
@@ -38,8 +39,8 @@ class Tally {
   // Counts one change. Changes must be added in revision order.
   void add(const Change& change);
 
-  // Returns the count and the extent of all key creations, of all updates and of all deletions passed to add(). A kind
-  // that never occurred is left out.
+  // Returns one summary each for the key creations, updates and deletions passed to add(). A summary has the number of
+  // changes and their first and last revision. A kind of change that never occurred is left out.
   [[nodiscard]] std::vector<Stretch> totals() const;
   // Returns the changes of one kind (added, changed or deleted keys), summarized as one Stretch per revision. In a very
   // long history, a Stretch covers several adjacent revisions, to bound the memory.

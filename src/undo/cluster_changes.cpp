@@ -14,13 +14,15 @@ namespace whitewater::undo {
 namespace {
 
 constexpr kv::Revision etcd_batch_revisions = 1000;
-// etcd sends a watch only 1,000 revisions per pass over its history, but serves all watches in the same pass. So a long
-// history is read with up to this many parallel watches, which start 1,000 revisions apart.
+// The maximum number of parallel watches for reading a long history. In each scan of its history, etcd sends every
+// watch at most 1,000 revisions. Watches that start 1,000 revisions apart therefore get more out of one scan than a
+// single watch does.
 constexpr kv::Revision staggered_watches_max = 16;
 // With more key ranges than this, a single watch covers them all, because each watch costs etcd a pass over its
 // history.
 constexpr std::size_t separate_ranges_max = 8;
-// The maximum number of watches to create on one stream, including the probe watches from question().
+// The maximum number of watches to create on one stream. It includes the dummy watches that question() creates to test
+// whether the server has more events to send.
 constexpr kv::Revision created_watches_max = 200;
 
 // How to detect that a watch has delivered all past events up to a given revision. This is needed because that revision
@@ -28,16 +30,17 @@ constexpr kv::Revision created_watches_max = 200;
 enum class Ending : std::uint8_t {
   // The response to a progress request shows that the watch has caught up.
   progress,
-  // Older etcd versions reply to a progress request even if the watch lags, so the creation of dummy watches serves as
-  // a barrier instead. etcd sends past events in a pass that starts every 0.1 s, and creates no watch during a pass. If
-  // two dummy watches are created, each after a second without events, a pass in between has found nothing left to
-  // send.
+  // Detect that a watch has caught up by creating dummy watches, because older etcd versions answer a progress request
+  // even if the watch lags. etcd sends past events in a pass that runs every 0.1 s, and creates no watch during a pass.
+  // So if two dummy watches are created a second apart with no event in between, a complete pass has found nothing left
+  // to send.
   barrier,
-  // Watch all keys, so that every revision has an event, and stop at the event of the last wanted revision. This is for
-  // the JSON API, which cannot send a progress request on an open stream.
+  // Detect the end of a range of past revisions by watching all keys, so that the range's last revision is certain to
+  // produce an event. This is used with the JSON API, which cannot send a progress request on an open stream.
   last_event,
-  // Assume that the watch has caught up when the stream goes silent. This is the last resort, for a user who can use
-  // only the JSON API and may not watch all keys.
+  // Assume that a watch has delivered all past events once its stream goes silent. This can miss events, so it is used
+  // only if `progress` and `barrier` fail for lack of gRPC, and `last_event` fails for lack of permission to watch all
+  // keys.
   silence,
 };
 
@@ -75,7 +78,8 @@ class Replay {
     const std::chrono::milliseconds pause(ending_ == Ending::progress ? 50 : 1000 * (endpoint.speaks_grpc ? 1 : 2));
     std::int64_t next_id = 1;
     kv::Revision created = 0;
-    // The number of dummy watches that the server has created since it last sent an event. See Ending::barrier.
+    // While the stream is silent, this function creates watches that match no events, to test whether etcd has more to
+    // send (see Ending::barrier). This counts how many of them etcd has confirmed since the last event.
     int barriers = 0;
     for (auto deadline = target.deadline(); done_ < span_.until;) {
       cluster_.observer().on_count("reading the cluster's revisions", static_cast<std::uint64_t>(done_ - span_.after),
@@ -109,8 +113,9 @@ class Replay {
       if (const std::int64_t id = std::max<std::int64_t>(response.watch_id(), 1); id >= next_id)
         waiting.try_emplace(id, std::move(response));
       for (; waiting.contains(next_id); ++next_id) {
-        // The parallel watches start 1,000 revisions apart, so a response with that many revisions reaches the start of
-        // the next watch. After a shorter response, continue on a new stream with a single watch.
+        // The watches on this stream start 1,000 revisions apart, so a response with 1,000 revisions leaves no gap
+        // before the next watch. A shorter response may leave a gap. In that case, return so that the caller continues
+        // on a new stream with a single watch.
         is_dense_ = take(waiting.extract(next_id).mapped()) >= etcd_batch_revisions;
         if (!is_dense_ || next_id == watches) return {};
       }
@@ -162,8 +167,8 @@ class Replay {
   Cluster& cluster_;
   const VisitChange& visit_;
   kv::Revision done_;
-  // True if etcd's last watch response held its maximum of 1,000 revisions. More history is then likely to follow, so
-  // the next stream reads it with several watches in parallel.
+  // True if etcd's last watch response held its maximum of 1,000 revisions, so that more history is likely to follow.
+  // The next call of run_at() then opens several watches in parallel to read faster.
   bool is_dense_ = false;
 };
 

@@ -48,21 +48,22 @@ struct Difference {
 // value, so the value need not be read.
 enum class Lineage : std::uint8_t {
   unknown,
-  // The two compared states probably come from the same cluster history. Values are still read and compared, unless
-  // there are so many keys that this would take long.
+  // The two states of the store probably come from the same cluster history. If there are few keys, all values are
+  // compared to be safe. If there are many, a key with the same mod revision in both states is assumed to be unchanged.
   presumed,
   same,
 };
 
-// A callback that receives each value read while two states of the store are compared. The Difference is that of the
-// value's key. The Side is its member `from` or `to`, whichever describes `value`.
+// A callback for each value that is read while two states of the store are compared. It receives the Difference for the
+// key, the Side of that Difference (`from` or `to`) that the value belongs to, and the value itself.
 using VisitValue = std::function<void(const Difference&, Side&, std::string_view value)>;
 
 struct Comparison {
   const State& from;
   const State& to;
   Lineage lineage = Lineage::unknown;
-  // Called for each value that is read, first for all values of `from` and then for those of `to`.
+  // Called for each key's value that compare() reads. It gets the values in the original state (`from`) first, and then
+  // those in the target state (`to`).
   VisitValue on_value{};
 };
 

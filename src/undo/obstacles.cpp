@@ -22,8 +22,8 @@ bool may_write(Cluster& cluster, const KeyRange& range) {
     (void)cluster.ask<etcdserverpb::TxnResponse>(client::writing("/etcdserverpb.KV/Txn"), request);
     return true;
   } catch (const Refusal& refusal) {
-    // With keys of several megabytes, even the transaction that only tests the permission exceeds the request size
-    // limit. Assume that the user has permission, and let the real writes fail if not.
+    // If the keys are several megabytes long, `request` exceeds the size limit, and the permission cannot be tested.
+    // Assume that the user has it. If not, `whitewater undo` fails later, when it writes these keys.
     if (refusal.is_too_large()) return true;
     if (!refusal.is(api::Error::permission_denied)) throw;
     return false;

@@ -36,8 +36,8 @@ Plan plan_of(std::vector<Difference> keys, const State& present, Scope scope, co
     return true;
   };
   std::erase_if(plan.steps, is_left);
-  // Save the current value of each key that will be overwritten, so that the undo can itself be reverted. The values
-  // are read a second time for this, because only now is it known which keys will be written.
+  // Save the current value of each key that `whitewater undo` will overwrite, so that the user can revert those writes
+  // later. The values must be fetched from `present` here, because the earlier comparison kept only their hashes.
   constexpr std::uint64_t not_saved = UINT64_MAX;
   std::vector<State::Wanted> wanted;
   for (std::size_t i = 0; i < plan.steps.size(); ++i) {
@@ -61,9 +61,9 @@ Plan make_plan(const State& present, const State& past, Lineage lineage, const S
     if (&side == &one.to && is_within(scope, one) && !is_leased(one) && !one.from.holds(one.to))
       side.saved_at = save(value);
   };
-  // Lineage::presumed skips keys that have the same mod revision in `past` and `present`. If the two come from
-  // different cluster histories after all, that hides changed values. So compare all values if changed keys are to be
-  // reverted.
+  // Lineage::presumed assumes that a key is unchanged if it has the same mod revision in the state to restore (`past`)
+  // and in the live cluster (`present`). That is wrong if the two come from different cluster histories. So compare all
+  // values if the user wants changed keys reverted.
   if (lineage == Lineage::presumed && scope.reverts_changed) lineage = Lineage::unknown;
   Differences found = compare({present, past, lineage, on_value}, selection);
   Plan plan = plan_of(std::move(found.keys), present, scope, save);

@@ -17,8 +17,7 @@ struct Scope {
 
 struct Plan {
   std::vector<Difference> steps;  // The writes to perform, sorted by key.
-  // The next four lists hold the keys that differ but that the undo leaves unchanged.
-  // Keys that are skipped because they have a lease now, or had one at the revision being restored.
+  // The keys that `whitewater undo` skips because they have a lease now, or had one at the revision being restored.
   std::vector<std::string> leased{};
   // Keys that were modified since the revision being restored, but are skipped because Scope::reverts_changed is false.
   std::vector<std::string> changed{};
@@ -45,8 +44,9 @@ using SaveValue = std::function<std::uint64_t(std::string_view)>;
 [[nodiscard]] Plan make_plan(const State& present, const State& past, Lineage lineage, const Selection& selection,
                              Scope scope, const SaveValue& save);
 
-// Resumes an interrupted undo. `steps` are all the writes that it had planned, and the result holds those that remain
-// to be done. They will be conditional on the keys' revisions in `present`.
+// Returns a plan that finishes an interrupted `whitewater undo`. `steps` are all writes of the original plan. The
+// result keeps those whose keys still have their original content in `present`, and makes each conditional on the key's
+// current mod revision.
 [[nodiscard]] Plan rest_of(std::vector<Difference> steps, const State& present);
 
 // Returns the steps in the order in which to write them. Steps that free space come first, so that a plan whose result

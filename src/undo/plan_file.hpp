@@ -1,10 +1,10 @@
-// The file in which an undo saves its plan before writing anything. It holds each key with its old and its new value,
-// so the undo can be resumed or reverted without the cluster's history. This code does no I/O of its own, and throws
-// base::FatalError for an unusable file. All integers are little-endian.
+// The file in which `whitewater undo` saves its planned writes before it performs any. It holds each key with its old
+// and its new value, so the undo can be resumed or reverted without the cluster's history. This code does no I/O of its
+// own, and throws base::FatalError for an unusable file. All integers are little-endian.
 //
 // File: the line "whitewater undo", u8 format (1); the values; the index; u64 offset and u32 CRC-32C of the index.
-// Index: u64 cluster id, u64 revision of the point, u64 number of steps; the steps in the order of their keys.
-// Step: u32 key size, u64 create revision, the side before, the side after, the key.
+// Index: u64 cluster id, u64 revision to restore, u64 number of steps; the steps (one per key), sorted by key.
+// Step: u32 key size, u64 create revision, a Side for the old value, a Side for the new value, the key.
 // Side: u64 mod revision (0: the key does not exist), u64 offset and u32 size of the value, 16 bytes of its SHA-256.
 #pragma once
 

@@ -1,11 +1,10 @@
 // Revert plans how to undo the changes of a range of revisions, as `git revert` does for commits. It does no I/O of its
 // own.
 //
-// Each key returns to the value that it had just before its first change in that range. A key that someone has written
-// since the range is left unchanged.
-//
-// A key that was deleted in the range gets back the last value that it had. A mass delete can take a while, and this
-// rule keeps what other clients wrote to the key before the delete reached it.
+// A key normally returns to the value that it had just before its first change in that range. There are two exceptions:
+// - A key that someone has written since the range is left unchanged.
+// - A key that was deleted in the range gets the value that it had just before the delete. A mass delete can take a
+//   while, and this keeps what other clients wrote to the key before the delete reached it.
 #pragma once
 
 #include <map>
@@ -20,7 +19,7 @@ class Revert {
   // clients.
   Revert(std::optional<Kind> only, SaveValue save) : only_(only), save_(std::move(save)) {}
 
-  // Call this for each change that the user's keys had in the range of revisions to undo, oldest first. Returns whether
+  // Call this for each change to a selected key within the range of revisions to undo, oldest first. Returns whether
   // the change will be reverted.
   bool add(const Change& change);
   // Returns the writes that revert the changes passed to add(). `before` is the state of the store just before the

@@ -55,8 +55,8 @@ class Coverage {
  public:
   explicit Coverage(const Selection& selection) : selection_(selection), unmatched_(selection) {}
 
-  // Records which patterns match `key`. Returns true if an include pattern matches it and no exclude pattern does. A
-  // key that no include pattern matches is ignored, so it does not mark an exclude pattern as used.
+  // Returns true if `key` matches an include pattern and no exclude pattern. If an include pattern matches `key`, all
+  // patterns that match it are also removed from the result of unmatched().
   bool see(std::string_view key);
   // Returns the texts of the patterns that no key has matched so far.
   [[nodiscard]] std::vector<std::string> unmatched() const;

@@ -19,8 +19,10 @@ struct BackupChoice {
 struct Past {
   std::unique_ptr<State> state;
   kv::Revision revision = 0;
-  std::string origin;                  // A human-readable name of the source of this state.
-  Lineage lineage = Lineage::unknown;  // Whether this state is from the same history as the live cluster.
+  // Where `state` was read from, for messages to the user: the name of a backup, or "the cluster's history".
+  std::string origin;
+  // Whether `state`, a past version of the keys, comes from the same history as the live cluster.
+  Lineage lineage = Lineage::unknown;
 };
 
 class Sources {
@@ -29,8 +31,8 @@ class Sources {
   // that `choice` selects.
   Sources(Cluster* cluster, const BackupChoice& choice, const Observer& observer);
 
-  // Returns the newest revision that a user can refer to. This is the live cluster's revision, or the backup's last
-  // revision if the cluster's history is not used.
+  // Returns the newest revision that a user can refer to. This is normally the live cluster's revision. It is the
+  // backup's last revision if there is no live cluster, or if the backup comes from a different history.
   [[nodiscard]] kv::Revision last_revision() const {
     return is_cluster_a_source() ? cluster_->revision() : backup_->end();
   }

@@ -92,8 +92,9 @@ void Writer::write(const etcdserverpb::TxnRequest& batch) {
       written_.keys += count;
       batch_keys_ = std::min(batch_keys_ + 1, batch_keys_max_);
     } else if (!drop_overtaken(count) && !std::exchange(anchor_, std::nullopt)) {
-      // The transaction's conditions failed, yet a reread shows every key as expected. So some key must have been
-      // created and deleted again in between. Halve the batch to isolate that key.
+      // The transaction's conditions failed, yet a reread shows every key at its expected mod revision. The only mod
+      // revision that can recur is 0 (no such key), so another client must have created a key and deleted it again.
+      // Halve the batch to isolate that key.
       halve_or_leave(count, written_.overtaken);
     }
   } catch (const Refusal& refusal) {

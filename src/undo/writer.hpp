@@ -12,14 +12,14 @@
 namespace whitewater::undo {
 
 struct Written {
-  // The number of keys that now have the value that was to be restored, or were deleted as intended.
+  // The number of keys whose planned put or delete has taken effect.
   std::uint64_t keys = 0;
   // The keys that were skipped because another client wrote them after `whitewater undo` had read them.
   std::vector<std::string> overtaken;
   std::vector<std::string> too_large;  // The keys whose write exceeds the cluster's request size limit.
   kv::Revision revision = 0;           // The revision of the last transaction that is known to have succeeded.
-  // True if a transaction got no response, and its only conditions are that its keys do not exist. If the user deletes
-  // the restored keys again, that transaction could still arrive and recreate them.
+  // True if a transaction that recreates deleted keys got no response and may still be in flight. Its only condition is
+  // that those keys do not exist. So if the user deletes them later, the delayed transaction could bring them back.
   bool may_write_again = false;
 };
 
@@ -34,11 +34,11 @@ class Writer {
   [[nodiscard]] const Written& written() const { return written_; }
 
  private:
-  // Builds a transaction from the steps at the front of the queue.
+  // Builds one transaction from the first pending puts and deletes in `waiting_`.
   [[nodiscard]] etcdserverpb::TxnRequest next_batch() const;
   void write(const etcdserverpb::TxnRequest& batch);
-  // Throws if the remaining steps no longer fit into etcd's quota. This stops the undo before a write raises etcd's
-  // NOSPACE alarm.
+  // Throws if the writes that are still pending no longer fit into etcd's storage quota. This stops `whitewater undo`
+  // before a write raises etcd's NOSPACE alarm.
   void check_room(std::uint64_t batch_bytes);
   // Call this when the conditions of a transaction have failed. It rereads the keys of the first `count` writes in
   // `waiting_`, and drops the writes whose keys have changed. Returns false if no key has changed.
@@ -51,9 +51,10 @@ class Writer {
   std::size_t total_;
   std::size_t batch_keys_max_;
   std::size_t batch_keys_;
-  // An extra condition for each transaction: a key that the previous transaction wrote must be unchanged. It guards
-  // against a timed-out request that a stalled member executes much later. If the user has deleted the restored keys
-  // again by then, the usual condition "this key does not exist" would let that request recreate them.
+  // An extra condition for the next transaction: a key that the previous transaction wrote must be unchanged. It guards
+  // against this sequence: a transaction that recreates deleted keys times out, a retry succeeds, and the user deletes
+  // all the recreated keys. A stalled member could then still execute the first attempt, because its usual condition
+  // "these keys do not exist" holds.
   std::optional<etcdserverpb::Compare> anchor_;
   std::uint64_t unchecked_bytes_left_ = 0;  // The bytes that may still be written before etcd's quota is checked again.
   Written written_;
