@@ -58,7 +58,8 @@ struct Outgoing {
   // Whether `response` holds all or part of a long message. Such output counts against the memory budget for watch
   // events, and is produced only while Room::for_part is true.
   bool has_taken_room = false;
-  // Whether the next take() is certain to return a response too, regardless of the memory budget.
+  // True if another response is already queued and complete, so that the next ClientWatches::take() is certain to
+  // return it.
   bool is_followed = false;
 };
 
@@ -78,16 +79,16 @@ class ClientWatches final : public Follower {
   // Queues a progress notification for each watch that has asked for them and has had no event since the previous call.
   void on_progress_time();
   // Call this before the stream closes. The client will resume each watch after the last revision that it has received,
-  // which fails if that revision is compacted. If any watch is in that position, this function sends a progress
-  // notification, which gives the client a current revision to resume from.
+  // which fails if that revision is compacted. If that would happen to any watch, this function queues a progress
+  // notification. The notification carries the current revision, so the client resumes from there instead.
   void prepare_to_resume(const kv::Store& store);
 
   // Does a bounded amount of work, and returns the next response if one is ready.
   [[nodiscard]] std::optional<Outgoing> take(const kv::Store& store, Room room = {});
   // Call this when the response from the last take() has been written and its memory released.
   void on_written() { count_lists(0); }
-  // Returns the records that upcoming events need for their prev_kv field, and that should first be loaded from disk.
-  // Call it directly after fetching a response with take(). See Delivery::take_cold_records.
+  // Returns the uncached store records that hold the prev_kv values of upcoming watch events. Call it directly after
+  // take(), and load the records from disk before the next take(). See Delivery::take_cold_records.
   [[nodiscard]] ColdRecords take_cold_records() { return delivery_ ? delivery_->take_cold_records() : ColdRecords(); }
   // Returns whether the last take() could make no progress because the memory budget did not allow it.
   [[nodiscard]] bool lacks_room() const { return lacks_room_; }
@@ -143,8 +144,8 @@ class ClientWatches final : public Follower {
   struct Look {
     explicit Look(Piece wanted) : piece(std::move(wanted)), upto(piece.upto) {}
     Piece piece;
-    std::size_t next = 0;           // The index of the next change in `piece` to match.
-    std::size_t events = 0;         // The number of events that the matched changes have produced.
+    std::size_t next = 0;  // The index of the next change in the batch `piece` to compare with the watches' key ranges.
+    std::size_t events = 0;         // The number of watch events produced so far from the batch of changes in `piece`.
     kv::Revision upto;              // The last revision that this scan covers.
     std::vector<Watch*> concerned;  // The watches that have matched at least one change.
   };
@@ -211,15 +212,15 @@ class ClientWatches final : public Follower {
   std::size_t watches_bytes_ = 0;
   std::int64_t next_id_ = 0;
   Group in_step_;
-  // The groups of watches that are catching up, oldest first. Only the first two groups read. A third group collects
-  // new watches until one of those two has finished.
+  // The groups of watches that are catching up on past revisions, oldest first. At most two groups fetch history at a
+  // time. A third group collects new watches until one of the first two has finished.
   std::list<Group> in_past_;
   std::uint64_t turns_in_past_ = 0;
   std::deque<Waiting> waiting_;
   std::optional<Delivery> delivery_;  // The state of delivering the first response in `waiting_`.
   std::size_t waiting_events_ = 0;
-  // The bytes taken by the vectors of event pointers that this stream holds, without the events themselves. They are
-  // also counted in EventPool::lent_bytes(), the total for all watchers.
+  // The memory that this stream uses for vectors of event pointers, not counting the events themselves. This amount is
+  // also included in EventPool::lent_bytes(), the total for all watchers.
   std::size_t lists_bytes_ = 0;
   std::uint64_t last_serial_ = 0;
   bool lacks_room_ = false;

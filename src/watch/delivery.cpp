@@ -9,8 +9,8 @@
 namespace whitewater::watch {
 namespace {
 
-// The limit on the work of one step, which then takes one or two milliseconds. One unit of work is the cost of
-// examining one event.
+// The limit on the work in one call of Delivery::step(), where examining one watch event costs one unit. It keeps a
+// call to about one or two milliseconds.
 constexpr std::size_t work_per_step = 2000;
 constexpr std::size_t work_per_lookup = 8;
 constexpr std::size_t bytes_per_work = 512;
@@ -59,9 +59,9 @@ Delivery::Scan Delivery::scan(const kv::Store& store, const Visit& visit) {
   }
 }
 
-// Collects the previous values that are not cached, so that another thread can load them, and returns whether there are
-// any. It collects none while the store fits in the page cache, because a direct read is then faster than passing the
-// work to another thread.
+// Collects in `cold_` the uncached records that hold the prev_kv values of `events`, so that another thread can load
+// them. Returns whether there are any. It collects none while the store fits in the page cache, because reading them on
+// this thread is then faster.
 bool Delivery::find_cold_records(const kv::Store& store, const Events& events) {
   if (!options_.wants_previous || cursor_.slice < slices_searched_) return false;
   if (!store.persisted_records()->is_disk_bound()) return false;
@@ -103,7 +103,8 @@ void Delivery::add(api::WatchResponse& part, const api::SharedEvent& event, api:
 }
 
 Delivery::Step Delivery::measure(const kv::Store& store, bool has_room) {
-  // Collect the events while measuring them. Most messages fit in one part, and then need no second pass.
+  // This first pass over the events computes the size of the watch message. It also collects them in `whole`, so that a
+  // short message can be sent without reading its events again.
   api::WatchResponse whole;
   const Scan end = scan(store, [&](const api::SharedEvent& event, api::SharedEvent previous) {
     const std::size_t bytes = rough_bytes(event) + rough_bytes(previous);

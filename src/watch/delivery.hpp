@@ -1,7 +1,11 @@
-// Delivery turns the events of one watch into messages when that needs extra work: for previous values, for fragments,
-// or for a very large revision (LongRevision). gRPC messages and HTTP chunks begin with their size, so a long message
-// is measured in a first pass and emitted in parts in a second pass. Between steps, a Delivery holds neither previous
-// values nor a slice of the revision. It does no I/O itself, and ClientWatches owns it.
+// Delivery turns the events of one watch into messages when that needs extra work: for prev_kv values, for fragments,
+// or for a very large revision (LongRevision).
+//
+// gRPC messages and HTTP chunks begin with their size. So a long message takes two passes over its events: the first
+// computes the size, and the second emits the message in parts.
+//
+// Each call of step() does a bounded amount of work. To save memory, a Delivery keeps nothing that it has read from the
+// store between calls. It does no I/O itself, and ClientWatches owns it.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +32,8 @@ struct DeliveryOptions {
   std::size_t part_bytes = 0;
 };
 
-// The store records that upcoming watch events need for their prev_kv field, and that may have to be read from disk.
+// Identifies the uncached records that hold the prev_kv values of upcoming watch events. They may have to be read from
+// disk.
 struct ColdRecords {
   std::vector<kv::RecordId> ids;
   // While a read at this revision is open, a compaction cannot erase the records in `ids`.
@@ -57,8 +62,8 @@ class Delivery {
   // Returns the records that should be loaded into the store's cache before the next step(). Loading them is only an
   // optimization.
   [[nodiscard]] ColdRecords take_cold_records() { return std::exchange(cold_, {}); }
-  // Returns whether the last result of step() belongs to a watch message of more than 16 KiB. Only such messages have
-  // to wait for room in the memory budget for watch events.
+  // Returns true if the response that step() last returned is all or part of a watch message larger than 16 KiB. Such a
+  // message counts against the memory budget for watch events, and has to wait while that budget is used up.
   [[nodiscard]] bool has_taken_room() const { return has_taken_room_; }
 
  private:
@@ -97,7 +102,9 @@ class Delivery {
   Cursor cursor_;
   Message message_;
   ColdRecords cold_;
-  std::size_t slices_searched_ = 0;  // The number of slices that find_cold_records() has already searched.
+  // A very large revision is read from the store in chunks. This is the number of chunks that find_cold_records() has
+  // already searched for uncached prev_kv values.
+  std::size_t slices_searched_ = 0;
   bool is_started_ = false;
   bool is_done_ = false;
   bool has_taken_room_ = false;

@@ -50,7 +50,8 @@ api::SharedEvent EventPool::previous_of(const kv::Store& store, const api::HeldE
   api::SharedEvent previous = share({false, std::move(*pair)});
   entry.previous = previous;
   // Cache the previous value only if `event` is in the shared cache of recent changes, where other watchers will read
-  // it too. `lent_bytes_` counts the events that only watchers hold, so it tells the two cases apart.
+  // it too. An event is counted in `lent_bytes_` exactly when no cache holds it. So this tests that `event` is cached
+  // and `previous` is not yet.
   if (!entry.is_counted_in(lent_bytes_) && previous->is_counted_in(lent_bytes_)) keep_previous(previous);
   return previous;
 }

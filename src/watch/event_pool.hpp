@@ -1,7 +1,8 @@
 // EventPool deduplicates the watch events in memory, so that each change is held once, however many watchers use it as
-// an event or as a previous value. An event lives as long as somebody references it, and must not outlive the pool. The
-// pool itself keeps only the latest previous values of recent changes alive, because the next watcher will need them
-// too. The Hub owns the pool, which does no I/O itself. It runs on the replica's thread, but a network thread may
+// an event or as a prev_kv value. An event lives as long as somebody references it, and must not outlive the pool. The
+// pool also has a small cache of prev_kv values, because other watchers of the same recent change will need them too.
+//
+// The Hub owns the pool, which does no I/O itself. The pool runs on the replica's thread, but a network thread may
 // release the last reference to an event.
 #pragma once
 
@@ -45,8 +46,8 @@ class EventPool {
   void forget_events();
   [[nodiscard]] std::size_t previous_bytes() const { return previous_bytes_; }
 
-  // Returns the counter for the memory that is in use only because some watcher has not consumed it yet. It covers the
-  // events that no cache holds, and each stream's vectors of event pointers.
+  // Returns the counter for the memory that would be freed if all watch clients read their pending events. It includes
+  // each stream's vectors of event pointers. It excludes events that are also cached for other watchers.
   [[nodiscard]] base::SharedCount& lent_bytes() { return lent_bytes_; }
 
  private:

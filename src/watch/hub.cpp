@@ -68,8 +68,9 @@ void Hub::advance(const kv::Store& store) {
     piece.reset();
   }
   if (!piece || piece->is_long) {
-    // The next revision cannot be added to the cache of recent changes. It is damaged or too large, or the member has
-    // installed a snapshot that lacks it. Notify all subscribers, which find out the cause when they read.
+    // Reading the changes after `revision_` has produced nothing to cache. Either the store is damaged, or one revision
+    // is too large, or an installed snapshot lacks that part of the history. Notify all subscribers, which find out the
+    // cause when they read from the store themselves.
     const kv::Revision lost = revision_ + 1;
     if (piece) newest_long_ = piece->upto;
     forget_all(piece ? piece->upto : told_);

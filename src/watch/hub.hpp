@@ -25,9 +25,9 @@ namespace whitewater::watch {
 class Follower {
  public:
   virtual ~Follower() = default;
-  // Tells the subscriber to continue reading at `revision`. This happens if that revision changes a key in a subscribed
-  // range, is too large to keep in memory, or is no longer available. The subscriber must not expect another call for
-  // every later change.
+  // Tells the subscriber to continue reading at `revision`. The hub calls this when that revision changes a key in a
+  // subscribed range. It also calls this for all subscribers when it cannot cache the revision. One call may stand for
+  // several revisions, so the subscriber must read on until it has caught up.
   virtual void on_change(kv::Revision revision) = 0;
 };
 
@@ -47,7 +47,8 @@ struct HubOptions {
 struct Piece {
   Events changes;
   kv::Revision upto = 0;
-  // Whether the revision `upto` has too many changes for one batch. It must then be read through Hub::long_revision().
+  // True if the last revision that this Piece covers (`upto`) has too many changes to hold in memory. `changes` is then
+  // empty, and that revision must be read through Hub::long_revision().
   bool is_long = false;
 };
 
@@ -88,10 +89,11 @@ class Hub {
     if (followers_.count() == 0) forget_all(revision_);
   }
 
-  // Returns a batch of changes that starts at revision `first`, which must not exceed revision(). `has_room` is false
-  // if memory is short. The result is then a single small revision from the cache of recent changes, or nullopt if
-  // `first` is not such a revision. Returns the error `compacted` if `first` is compacted. Throws kv::StoreDamage if
-  // the store is damaged.
+  // Returns a batch of changes that starts at revision `first`, which must not exceed revision(). Returns the error
+  // `compacted` if `first` is compacted. Throws kv::StoreDamage if the store is damaged.
+  //
+  // Pass false for `has_room` if memory is short. The function then reads nothing from the store and returns at most
+  // one revision. It returns nullopt if that revision is not cached or has many changes.
   [[nodiscard]] std::variant<kv::ErrorCode, std::optional<Piece>> read(const kv::Store& store, kv::Revision first,
                                                                        bool has_room = true);
   // Returns the reader for a revision that is too large for one batch. All callers share one object for as long as any
@@ -119,8 +121,8 @@ class Hub {
   bool has_store_ = true;
   kv::Revision told_ = 0;
   kv::Revision revision_ = 0;
-  // The newest revision that had too many changes to hold in memory. Without it, every watch stream would have to read
-  // that revision from the store just to find out that it is too large.
+  // The newest revision that had too many changes to hold in memory. The hub remembers it so that each watch stream
+  // does not have to read that revision from the store just to find out that it is too large.
   kv::Revision newest_long_ = 0;
   // All changes from `recent_start_` to `revision_`, in order.
   std::deque<api::SharedEvent> recent_;

@@ -54,7 +54,7 @@ class LongRevision {
   std::vector<Bounds> bounds_;
   std::size_t bounds_bytes_ = 0;
   bool is_scanned_ = false;
-  // The two chunks of the revision's events that read() returned last, with the newer one first.
+  // A cache of the last two chunks of events that read() loaded from the store. The newer chunk comes first.
   std::array<Cached, 2> cache_;
 };
 
