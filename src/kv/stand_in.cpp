@@ -12,9 +12,9 @@ namespace {
 
 using VisitWhile = std::function<bool(RecordId, std::string_view)>;
 
-// The BackendView of the empty placeholder that a member uses when its real store does not open. Reading records throws
-// StoreDamage. Otherwise a backup or another member would receive an empty store as the valid state at the applied
-// index.
+// A member whose store fails to open runs with an empty placeholder store, and this class is the view of that
+// placeholder. Reading records throws StoreDamage. If the read succeeded, a backup or another member would mistake the
+// empty store for valid data.
 class StandInView final : public BackendView {
  public:
   explicit StandInView(StoreMeta meta) : meta_(std::move(meta)) {}

@@ -11,9 +11,9 @@
 
 namespace whitewater::kv {
 
-// Returns an empty placeholder store. Its applied_index() and persisted_index() equal `applied`, and its
-// durable_applied_index() is zero. Its open_remains() returns null, and its failure() is empty until note_damage() is
-// called.
+// Returns an empty placeholder store, with which a member can run until its damaged store has been repaired. The
+// placeholder reports `applied` as its applied and persisted index. Its durable index is zero, so the Raft log is not
+// truncated. It has no data to salvage, and reports no failure until note_damage() is called.
 [[nodiscard]] std::unique_ptr<Store> make_stand_in(Index applied, std::string_view configuration);
 
 }  // namespace whitewater::kv

@@ -37,8 +37,9 @@ bool takes_tables(const StandbyState& state, MirrorTables::Cause cause) {
 // Returns the error for a command that is not allowed because this cluster is a standby, or because a standby has
 // fenced it (blocked its writes). A fenced cluster allows the same commands as etcd under a CORRUPT alarm.
 //
-// Quota changes are refused while a standby copies its source cluster's data. A quota record sorts after all key
-// records of its revision, so the rest of a partly copied revision could no longer be added.
+// Quota changes are refused while a standby copies its source cluster's data. Records must be added in id order, and a
+// quota record sorts after all key records of its revision. So a quota record would block the remaining keys of a
+// partly copied revision.
 std::optional<ErrorCode> StandbyCommands::refusal_while_frozen(const Command& command) const {
   if (is_one_of<RaiseLevel, ClosePeers, StandbyCommand>(command)) return std::nullopt;
   if (is_one_of<ChangeQuota>(command) && !standby().is_loading) return std::nullopt;
@@ -87,9 +88,9 @@ CommandResponse StandbyCommands::take_step(const MirrorTables& step) {
   if (!takes_tables(standby(), step.cause)) return ErrorCode::out_of_step;
   for (const std::string& record : step.set) tables_.set_mirrored(record);
   for (const std::string& record : step.removed) tables_.remove_mirrored(record);
-  // While the standby copies its source cluster's data, this step must always move position() past the key records of
-  // the current revision. Writing any lease, auth or standby record does that. If the step has written none, write the
-  // unchanged standby state again.
+  // During the copy of a snapshot, a MirrorTables command always ends the current revision, so that later keys need a
+  // higher one. A revision counts as ended once it has a lease, auth or standby record, because those sort after its
+  // keys. If there is no such record yet, write the unchanged standby state again.
   if (state_.lease_changes == 0 && standby().is_loading) write_standby(standby());
   return Done{state_.current};
 }
@@ -151,8 +152,9 @@ CommandResponse StandbyCommands::take_step(const ChangePhase& step) {
   if (is_switch || is_forced) state.revision = state_.current;
   if (step.phase == StandbyPhase::holding || is_forced) ++state.attempts;
   if (step.phase == StandbyPhase::holding || !step.reason.empty()) state.reason = step.reason;
-  // After a forced promotion, the phase `forced` means that writes to the old source cluster must still be blocked.
-  // Skip that phase if the source's history has diverged, because that cluster may be serving other clients by now.
+  // In the phase `forced`, a cluster that has taken over keeps trying to block writes in its old source cluster. If the
+  // source's history has diverged, go directly to `promoted` instead. That cluster may have been restored for other
+  // clients, whose writes must not be blocked.
   state.phase = is_forced && state.phase == StandbyPhase::diverged ? StandbyPhase::promoted : step.phase;
   if (is_forced) {
     state.is_loading = false;

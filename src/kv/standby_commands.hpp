@@ -1,6 +1,8 @@
-// StandbyCommands applies the commands with which a standby cluster replicates another cluster, its source
-// (standby_steps.hpp). In the source, it applies the command that blocks writes before the standby takes over. It also
-// decides which other commands either cluster must refuse. The Store owns it. It does no I/O of its own.
+// A standby is a cluster that replicates another cluster, its source. StandbyCommands applies the log commands for this
+// on both sides (standby_steps.hpp). The standby's commands copy the data. The source's only command blocks or unblocks
+// writes for a takeover by the standby.
+//
+// The class also decides which other commands either cluster must refuse. The Store owns it. It does no I/O of its own.
 #pragma once
 
 #include "kv/backend.hpp"
@@ -15,8 +17,9 @@ class KeySpace {
   virtual ~KeySpace() = default;
   [[nodiscard]] virtual WriteTxn begin_write() = 0;
   virtual CommandResponse compact(Revision revision) = 0;
-  // Compacts the store at `revision`, and immediately stops watches from reading earlier records. It is for a standby
-  // whose history before `revision` has gaps, so that a watch would silently miss events.
+  // Compacts the store at `revision`, and immediately stops watches from reading earlier records. Use it when the
+  // history before `revision` has gaps, as after copying another cluster's snapshot. A watch on that history would
+  // silently miss events.
   virtual void skip_history_upto(Revision revision) = 0;
 };
 

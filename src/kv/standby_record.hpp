@@ -41,20 +41,22 @@ enum class Promotion : std::uint8_t {
   // The standby took over although writes to its source cluster could not be blocked. They will be blocked if that
   // cluster comes back.
   forced_without_fence,
-  // The standby took over without its source cluster, which came back later and had its writes blocked then.
+  // The standby took over while its source cluster was unreachable. The source has since come back, and the former
+  // standby has blocked its writes.
   forced_then_fenced,
-  // The standby took over after its source cluster's history had diverged. That cluster may serve other clients, so its
-  // writes are never blocked.
+  // The standby took over after its source cluster's history had diverged, for example through a restore. Writes to the
+  // source are never blocked, because it may now belong to unrelated clients that would be locked out.
   forced_from_diverged,
 };
 
 // Identifies the cluster that a standby replicates, with its Raft index and revision when the standby copied its data.
-// Each new revision takes at least one log entry. So if the revision has since grown by more than the index, that
-// cluster was restored from a backup.
+// Each new revision takes at least one log entry, so the revision cannot grow faster than the index. If it has grown
+// faster, the cluster was restored from a backup.
 struct SourceMark {
   std::uint64_t cluster = 0;
   std::uint64_t index = 0;
-  Revision revision = 0;  // The replicated cluster's revision at the Raft index `index`, or a later revision.
+  // The revision that the standby's source cluster had at the Raft index `index`, or a later revision.
+  Revision revision = 0;
   bool operator==(const SourceMark&) const = default;
 };
 
@@ -71,9 +73,11 @@ struct StandbyState {
   // Whether the standby forwards client writes to the source.
   bool forwards = false;
   SourceMark source{};
-  // The number of times that the standby had to load the source's data again after it could no longer follow.
+  // How many times this standby cluster had to copy a new snapshot of the cluster that it replicates, because it could
+  // not continue change by change.
   std::uint32_t restarts = 0;
-  // The revision of the source cluster's snapshot that the standby is copying, or has copied last.
+  // A standby cluster starts by copying a snapshot of the cluster that it replicates. This is the revision of the
+  // current or most recent such snapshot.
   Revision load_revision = 0;
   // Why the standby last had to copy its source cluster's data again.
   std::string load_reason{};
@@ -89,8 +93,9 @@ struct StandbyState {
   // there is any, its keys cannot be changed.
   std::set<std::uint64_t> fences{};
 
-  // Returns whether this cluster is a standby that has not been promoted. Writes then go to the source, or are not
-  // accepted at all.
+  // Returns whether this cluster still replicates another cluster and has not taken over from it. Such a standby
+  // executes no client writes itself. It forwards them if forwarding is enabled, delays them during a takeover, and
+  // otherwise refuses them.
   [[nodiscard]] bool is_standby() const { return phase != StandbyPhase::none && phase < StandbyPhase::forced; }
   [[nodiscard]] bool is_promoting() const { return phase == StandbyPhase::holding || phase == StandbyPhase::fenced; }
   // Returns whether this cluster must not change keys or leases by itself, because it is a standby or is fenced.

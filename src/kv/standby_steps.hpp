@@ -18,9 +18,9 @@
 
 namespace whitewater::kv {
 
-// Returns a placeholder for a lease that a standby has seen on a replicated key, but whose TTL it does not know yet.
-// The placeholder never replaces an existing lease. If the standby is forced to take over before it learns the TTL, the
-// lease expires in one hour.
+// Returns a placeholder for a lease whose TTL is not known yet. A standby cluster needs one when it copies a key from
+// its source cluster before it has copied the key's lease. The placeholder never replaces an existing lease. Its TTL of
+// one hour applies if the standby is promoted by force before it learns the real TTL.
 [[nodiscard]] inline Lease lease_without_ttl(LeaseId id) { return {.id = id, .ttl_seconds = 3600, .mark = 1}; }
 [[nodiscard]] inline bool lacks_ttl(const Lease& lease) { return lease == lease_without_ttl(lease.id); }
 
@@ -30,8 +30,8 @@ inline constexpr Revision forced_revision_bump = 1'000'000'000;
 // The limit on the records in one LoadRecords step. It is needed because the step is applied without yielding.
 inline constexpr std::size_t load_records_max = 2048;
 
-// Applies the source's next revision to the standby. Each change must be consistent with the current state of its key,
-// and its lease must exist.
+// A command with which a standby cluster applies the next revision of the cluster that it replicates. Each change must
+// be consistent with the current state of its key. If a change attaches a key to a lease, that lease must exist.
 struct MirrorRevision {
   Revision revision = 0;
   std::vector<Change> changes;
@@ -41,14 +41,15 @@ struct MirrorRevision {
 // no keys, because its usage is assumed to be zero.
 struct MirrorTables {
   enum class Cause : std::uint8_t {
-    // The records belong to the standby's copy of a snapshot, and are accepted only between BeginLoad and EndLoad. Any
-    // keys that are copied after them must have a later revision.
+    // The leases, users, roles and quotas in this command come from a snapshot that a standby cluster is copying. The
+    // command is accepted only between BeginLoad and EndLoad. It ends the current revision, so later LoadRecords
+    // commands must start at a higher one.
     load,
-    // The standby found the changed records by polling the cluster that it replicates. They are refused between
-    // BeginLoad and EndLoad.
+    // A standby cluster found the changes in this command by polling the cluster that it replicates. The command is
+    // refused while a snapshot is being copied (between BeginLoad and EndLoad).
     poll,
-    // A member of the standby forwarded a client's lease request to the source cluster, and these records are the
-    // result. They are accepted only in StandbyPhase::following.
+    // This command carries the result of a client's lease request, which a standby cluster forwarded to the cluster
+    // that it replicates. The command is accepted only in StandbyPhase::following.
     client,
   };
   Cause cause = Cause::poll;
@@ -71,9 +72,9 @@ struct LoadedRecord {
 
   [[nodiscard]] RecordId id() const { return {change.kv.mod_revision, sub}; }
 };
-// A command that adds key records from the replicated cluster's snapshot to a standby's store, unchanged. It is valid
-// only between BeginLoad and EndLoad. The records may skip revisions, and may end in the middle of a revision. `after`
-// must equal Store::position().
+// A command that adds key records to a standby cluster's store, unchanged. They come from a snapshot of the standby's
+// source cluster. The command is valid only between BeginLoad and EndLoad. The records may skip revisions, and may end
+// in the middle of a revision. `after` must equal Store::position().
 struct LoadRecords {
   RecordId after;
   std::vector<LoadedRecord> records{};
@@ -85,8 +86,8 @@ struct EndLoad {
 };
 struct ChangePhase {
   StandbyPhase phase = StandbyPhase::none;
-  // For a planned takeover (from `fenced` to `promoted`), the final revision of the cluster that the standby replaces.
-  // The standby must be at exactly this revision, so that no write is lost.
+  // The last revision of the standby's source cluster, whose writes are blocked. It is used only when the phase changes
+  // to `promoted` in a planned takeover. The standby must be at exactly this revision, so that no write is lost.
   Revision revision = 0;
   std::string reason{};
 };

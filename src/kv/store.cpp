@@ -95,8 +95,8 @@ Store::Store(std::unique_ptr<Backend>& backend, LoadedIndexes loaded)
       state_(backend_->meta()),
       tables_(indexes_, *overlay_, state_),
       standby_(indexes_, *overlay_, state_, tables_, *this) {
-  // An earlier run may already have removed some records of the last compaction, so the readable history starts at its
-  // revision.
+  // The readable history starts at the revision of the last compaction, because some older records may have been
+  // deleted before this restart.
   history_start_ = state_.compacted;
   compacted_at_start_ = state_.compacted;
   indexes_.quotas->count_restored(*indexes_.keys);
@@ -108,7 +108,8 @@ Store::~Store() = default;
 
 bool Store::is_held() const { return !held_->empty() || pin_.use_count() > 1; }
 
-// The factors are odd, so that a change in any single input changes the digest.
+// The constants that the inputs are multiplied by are odd. Multiplying by an odd number loses no information modulo
+// 2^64, so a change in any single input changes the digest.
 std::uint64_t Store::state_digest() const {
   const std::uint64_t revisions = static_cast<std::uint64_t>(state_.current) * 0x9e3779b97f4a7c15ULL +
                                   static_cast<std::uint64_t>(state_.compacted) * 0xc2b2ae3d27d4eb4fULL;
@@ -405,8 +406,9 @@ Backend& Store::settled_backend() const {
   try {
     overlay_->finish_write();
   } catch (const StoreDamage&) {
-    // The exception can be ignored here, because failure() reports the damage and the next write throws. The backend's
-    // meta record shows whether the interrupted write succeeded.
+    // The background write that finish_write() waited for has hit damage. That can be ignored here, because failure()
+    // reports the damage and the next write throws again. The backend's meta() shows whether the background write took
+    // effect.
   }
   return *backend_;
 }
@@ -497,9 +499,9 @@ bool Store::begin_image() {
   const Revision finished = backend_->meta().compaction_finished;
   if (walk_ || finished < std::min(state_.compacted, held_->lowest()) || may_name_erased()) return false;
   if (!images_->begin({state_.current, state_.lease_changes, finished}, written_units())) return false;
-  // The new on-disk copy of the key index omits the records that the last compaction deleted, so those deletions must
-  // become durable too. Start a flush now. Waiting for flushed_index() is not enough, because deletions do not advance
-  // it.
+  // The new on-disk copy of the key index omits the records that the last compaction deleted. If a crash undid those
+  // deletions, the store would hold records that the index does not know. So start a flush now. Waiting for
+  // flushed_index() is not enough, because deletions do not advance it.
   if (finished >= 0 && images_->is_compaction_new(finished)) flush_async();
   return true;
 }

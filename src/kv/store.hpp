@@ -136,8 +136,8 @@ class Store final : private KeySpace {
   // role or standby state.
   [[nodiscard]] bool is_blank() const { return standby_.is_blank(); }
   // Returns the record id after which the next key record will be written. Normally this is the end of the current
-  // revision. While a standby copies another cluster's snapshot, only some records of that revision may have arrived,
-  // and it is the id of the last one.
+  // revision. While a standby copies another cluster's snapshot, the current revision may be incomplete. The result is
+  // then the id of the last copied record.
   [[nodiscard]] RecordId position() const { return standby_.position(); }
   [[nodiscard]] bool are_peers_closed() const { return state_.are_peers_closed; }
   // Returns the log index of the last ClosePeers command applied since the store was opened, or zero if there was none.
@@ -154,8 +154,8 @@ class Store final : private KeySpace {
   // Returns the key-value pair that `key` had just before `revision`, or nullopt if it did not exist. `revision` must
   // not be compacted.
   //
-  // A watcher needs each previous value only once, so the record that is read is not cached. The next records to be
-  // written are cached instead, because they are the previous values that the watcher will need next.
+  // The result is not cached, because a watcher needs each previous value only once. But the call makes the store cache
+  // upcoming writes. When those keys change again, the watcher finds their previous values in memory.
   [[nodiscard]] std::optional<KeyValue> pair_before(std::string_view key, Revision revision) const;
   // Returns the id of the record that pair_before() would have to read from the backend. Returns nullopt if that record
   // is in memory, or if the key did not exist.
@@ -187,8 +187,9 @@ class Store final : private KeySpace {
   // Returns the revision from which every change can still be read. It can be lower than compact_revision(), because a
   // compaction removes its records only some time after it was applied.
   [[nodiscard]] Revision history_start() const { return history_start_; }
-  // Returns the revision at or after `from` at which a history read for this key range can start without missing a
-  // change. Returns nullopt if the range has not changed since `from`. See KeyIndex::first_change.
+  // Returns the revision of the first change in this key range since `from` (inclusive), or nullopt if there is none.
+  // The result may be lower than the true revision, but never lower than `from`. So a watch that starts there misses no
+  // change. See KeyIndex::first_change.
   [[nodiscard]] std::optional<Revision> first_change(std::string_view key, std::string_view range_end,
                                                      Revision from) const;
   // Continues the scan of the key index with which `survey` collects statistics by prefix. Returns true when the scan
@@ -244,8 +245,8 @@ class Store final : private KeySpace {
   // Returns whether the next compact_step() will delete records from the backend. Those records have already been
   // removed from the index.
   [[nodiscard]] bool is_compaction_erasing() const;
-  // Returns the revision up to which compactions have removed their records, or -1 if none has. A compaction request
-  // with `physical` set waits for this revision.
+  // Returns the revision of the last compaction that has finished deleting obsolete records, or -1 if no compaction has
+  // finished. A compaction request with `physical` set waits until this reaches the requested revision.
   [[nodiscard]] Revision physically_compacted_revision() const;
   // Starts to return the space of deleted records to the file system (see Backend).
   void start_defragmentation() { backend_->start_defragmentation(); }
@@ -280,8 +281,9 @@ class Store final : private KeySpace {
   [[nodiscard]] std::optional<BackendFailure> failure() const { return backend_->failure(); }
   // Records damage that the caller has found, so that failure() reports it from now on (see Backend).
   void note_damage(const std::string& sentence) const { backend_->note_damage(sentence); }
-  // Clears the recorded damage after all files have been read back intact. Returns false if a failure remains (see
-  // Backend).
+  // Clears a read or checksum error that failure() reports. Call it after all of the store's files have been read back
+  // intact. Returns false if the store has a failure that cannot be cleared, for example because it has stopped
+  // accepting writes.
   [[nodiscard]] bool forget_damage() const { return backend_->forget_damage(); }
   [[nodiscard]] std::vector<TableFile> tables() const { return backend_->tables(); }
   [[nodiscard]] std::function<FilesCheck()> files_check() const { return backend_->files_check(); }

@@ -63,8 +63,8 @@ inline constexpr std::size_t table_id_bytes_max = 64;
   return out;
 }
 
-// Returns nullopt if the inventory is damaged or has a newer format. That is not an error, because the store can open
-// without it.
+// Decodes the file INVENTORY, which is a second copy of the store's list of SST files. Returns nullopt if the file is
+// damaged or has a newer format. That is not an error, because the store can open without it.
 [[nodiscard]] inline std::optional<StoreInventory> decode_inventory(std::string_view bytes) {
   base::ByteReader reader(bytes);
   const std::uint32_t magic = reader.u32();
@@ -111,7 +111,9 @@ struct StoreFolder {
 
   // Returns whether no SST file was ever completed. The Raft log then still has every entry from the first one on.
   [[nodiscard]] bool never_held_data() const { return inventory ? inventory->tables.empty() : tables.empty(); }
-  // Returns whether this manifest exists and contains everything that it is known to have contained.
+  // Returns whether the RocksDB manifest with this number exists, is not empty, and agrees with the INVENTORY file.
+  // INVENTORY records the number and checksum of one manifest. An older manifest is outdated, and a newer one is
+  // assumed to be intact.
   [[nodiscard]] bool has_whole(std::uint64_t manifest) const {
     const auto found = manifests.find(manifest);
     if (found == manifests.end() || found->second == 0) return false;
@@ -166,8 +168,8 @@ struct StoreRemedy {
     if (knows_ids || !folder.has_manifest_of_inventory) remedies.push_back({StoreRemedy::Kind::rebuild_manifest});
   }
   // Start with an empty store only if the store seems never to have had SST files, and CURRENT or the manifest is
-  // damaged. If both are intact and the store still fails to open, the manifest must list SST files that have been
-  // lost.
+  // damaged. If both are intact, the store can have failed to open only because SST files are lost. It then did hold
+  // data, and must not be emptied.
   if (folder.never_held_data() && !problem_of(folder).empty()) remedies.push_back({StoreRemedy::Kind::begin_anew});
   return remedies;
 }

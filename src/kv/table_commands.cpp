@@ -10,9 +10,9 @@
 namespace whitewater::kv {
 namespace {
 
-// The limit on lease records at one revision. Each takes one sub revision between record_sub_lease and record_sub_meta.
-// The limit is checked only before a command, so it leaves room for the lease_list_max records that one command may
-// write.
+// The limit on the lease, auth and quota records that are written at one revision. Each record needs its own sequence
+// number within the revision, from the range [record_sub_lease, record_sub_meta). The limit is checked only before each
+// command, and a command may write lease_list_max records, so that many numbers are held back.
 constexpr std::uint32_t lease_records_max = record_sub_meta - record_sub_lease - lease_list_max - 1;
 static_assert(auth_names_max < lease_list_max, "deleting a role may change every user");
 

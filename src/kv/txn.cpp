@@ -76,7 +76,8 @@ bool Txn::decide_some(const WriteTxn* writer, WorkBudget& budget) {
     }
     budget.spend(operation_units);
   }
-  // This error is reported only if there is no other, because etcd detects it only later, while it writes.
+  // A put with ignore_value or ignore_lease fails if the same transaction has deleted its key. Any other error takes
+  // precedence, as in etcd, which finds this one only after all its other checks.
   if (!refusal_ && keeps_deleted_key_) refusal_ = ErrorCode::key_not_found;
   if (refusal_) steps_.clear();
   if (!refusal_ && !is_single_operation_) ++counters_.txns;
@@ -144,8 +145,9 @@ bool Txn::apply_some(WriteTxn& writer, WorkBudget& budget) {
     if (budget.is_spent() || !write_some(steps_[next_write_], writer, budget)) return false;
   }
   response_.header_revision = writer.revision();
-  // An operation after the transaction's final write sees all of its changes, so let it read the complete revision. The
-  // index counts keys faster at a complete revision than in the middle of one.
+  // An operation that follows the transaction's last write sees all of the transaction's changes. So let it read at the
+  // transaction's revision, and not at a position between two writes. The result is the same, but the key index counts
+  // keys faster that way.
   for (Step& step : steps_) {
     if (step.point.next == writer.point().next) step.point = writer.revision();
   }

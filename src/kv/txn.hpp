@@ -32,12 +32,13 @@ class Txn {
   // Continues evaluating the compares and checks, and then applying the writes. Returns true when both are finished. If
   // the transaction is refused, nothing is written.
   [[nodiscard]] bool apply_some(WriteTxn& writer, WorkBudget& budget);
-  // Reads the next part of the response's pairs. For a read-only transaction it evaluates the compares first.
-  // `limits.total_bytes` limits the combined size of all pairs in the response.
+  // Reads more of the response's key-value pairs (range results and `prev_kv`) from the store. For a read-only
+  // transaction it evaluates the compares first. `limits.total_bytes` limits the combined size of all pairs in the
+  // response.
   void read_some(PieceLimits limits);
   // Frees the key-value pairs that have been read for the response, so that read_some() starts over. Do not yield
   // between the last read_some() and this call. A finished read no longer protects its revision, so a compaction could
-  // remove the records in between.
+  // meanwhile delete the records that must be read again.
   void rewind();
 
   [[nodiscard]] bool is_refused() const { return refusal_.has_value(); }

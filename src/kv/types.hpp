@@ -174,8 +174,8 @@ struct Lease {
   bool operator==(const Lease&) const = default;
 };
 
-// Raises the cluster's feature level. This command and the lease commands below belong to command format 2. RaiseLevel
-// precedes the others in any log, because they have no effect below level_leases.
+// A command that raises the cluster's feature level. It must precede the first lease command in the log, because lease
+// commands have no effect below level_leases. RaiseLevel and the lease commands need version 2 of the command encoding.
 struct RaiseLevel {
   Level level = 0;
 };
@@ -183,9 +183,9 @@ struct GrantLease {
   LeaseId id = 0;
   std::int64_t ttl_seconds = 0;
 };
-// The first of the two commands with which a leader expires leases or checkpoints their remaining TTL. Two are needed
-// because the log may already hold a renewal that the leader has not seen. This command sets Lease::mark, a renewal
-// clears it, and the second command has an effect only if it is unchanged.
+// The first step with which a leader expires leases or checkpoints their remaining TTL. RevokeLease or CheckpointLeases
+// follows. Two steps are needed because the log may already hold a renewal that the leader has not seen. MarkLeases
+// sets Lease::mark, and a renewal clears it. The second step has an effect only if Lease::mark is unchanged.
 //
 // Counting renewals would work too, but would require a write to the store at every renewal.
 struct MarkLeases {
@@ -202,7 +202,9 @@ struct RenewLeases {
   std::vector<LeaseId> ids;
 };
 struct CheckpointLeases {
-  std::vector<Lease> leases;  // The `ttl_seconds` of these leases is ignored.
+  // The leases to checkpoint, each with the `remaining_seconds` to store. A lease is skipped if its `mark` shows that
+  // it has been renewed in the meantime. `ttl_seconds` is ignored.
+  std::vector<Lease> leases;
 };
 struct LeaseResponse {
   Revision header_revision = 0;
@@ -257,8 +259,8 @@ struct ChangeAuth {
 };
 
 // A command that sets whether members refuse plain-text connections from each other (docs/decisions/0014). It
-// deliberately requires no feature level. A raised level locks out earlier versions for good, and a downgrade must be
-// possible once plain text is allowed again. Earlier versions skip this command.
+// deliberately requires no feature level, because raising the level would lock out older Whitewater versions for good.
+// Those versions skip this command, so a cluster can still be downgraded after it has allowed plain text again.
 struct ClosePeers {
   bool is_closed = true;
 };
@@ -270,7 +272,7 @@ struct Quota {
   static constexpr std::size_t prefix_bytes_max = 1024;
   static constexpr std::size_t count_max = 256;
 
-  std::string prefix;  // The prefix must not be empty.
+  std::string prefix;  // The quota applies to the keys that start with this prefix, which must not be empty.
   std::uint64_t keys_max = no_limit;
   std::uint64_t bytes_max = no_limit;  // The limit on the total size of the keys and their values.
   bool is_warn_only = false;
@@ -346,7 +348,7 @@ enum class ErrorCode : std::uint8_t {
   standby,
   fenced,       // This cluster refuses writes because a standby cluster is taking over from it, or has done so.
   out_of_step,  // A standby command is not valid in the store's current state.
-  // A standby received a change from the cluster that it replicates that is inconsistent with its own copy of the key.
+  // A standby cluster received a change that is inconsistent with its own copy of the changed key.
   contradicts_keys,
 };
 

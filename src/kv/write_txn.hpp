@@ -44,8 +44,8 @@ class WriteTxn {
   // store. A deleted key must exist. For a put, applying it here must yield the create revision and version that
   // `change` carries.
   [[nodiscard]] bool follows_from_keys(const Change& change) const;
-  // Applies a change from a standby's source. The change must have passed follows_from_keys(), and its lease must
-  // exist.
+  // Applies a change that this cluster, a standby, has received from the cluster that it replicates. The change must
+  // have passed follows_from_keys(). If it attaches the key to a lease, that lease must exist.
   void mirror(const Change& change, WorkBudget& budget);
   // Adds a put or tombstone that was copied from another cluster, and keeps its original `id`, which must be newer than
   // every existing record. Unlike put(), it does not change revision(), so the caller must advance the store's

@@ -29,8 +29,9 @@ struct LiveTable {
   TableFile file;
   RecordId first;  // The lowest record id that the file puts or deletes.
   RecordId last;
-  // True if the file at this path may have been replaced by a different SST file. An open database would not notice
-  // that and could return wrong data, so it must not be used to read this file's range.
+  // True if this SST file may have been replaced on disk by a different one with the same name. RocksDB would not
+  // notice the swap and could return wrong data. So the keys from `first` to `last` must not be read through the open
+  // database.
   bool is_doubtful = false;
 };
 
@@ -176,8 +177,9 @@ std::optional<StoreMeta> newest_meta(rocksdb::DB& db, const std::vector<rocksdb:
   std::string bytes;
   const rocksdb::Status status = db.Get(rocksdb::ReadOptions(), name, &bytes);
   try {
-    // The highest key in the manifest may have been deleted, because bootstrapping a cluster from a restored store
-    // moves the metadata to a lower revision. In that case, search for the last key that still exists.
+    // The highest key that the manifest lists may have been deleted. The key of the store's metadata contains the
+    // current revision, and bootstrapping a cluster from a restored store can lower that revision. In that case, search
+    // for the last key that still exists.
     if (status.IsNotFound()) return read_meta(db);
   } catch (const std::runtime_error&) {
     return std::nullopt;

@@ -38,8 +38,9 @@ void link_file(const std::string& from, const std::string& to) {
   if (error) fs::copy_file(from, to);
 }
 
-// Finds the SST file that `inventory` lists under the number `table`, and returns the number in its current file name.
-// The two differ if files have been mixed up. Throws Damage if no file can be identified as the listed one.
+// Finds the SST file that `inventory` lists under the file number `table`, and returns the number in the name that the
+// file has on disk. That is `table` itself, unless SST files have swapped names. Throws Damage if no file can be
+// identified as the listed one.
 std::uint64_t find_table(std::uint64_t table, const StoreFolder& folder, const StoreInventory& inventory,
                          const std::string& directory) {
   const std::string name = table_name(table);

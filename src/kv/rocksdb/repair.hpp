@@ -20,7 +20,8 @@ namespace whitewater::kv {
 void take_back_repair(const std::string& directory);
 
 // Repairs the store, and returns a message that describes the damage and the repair. The damaged directory is kept
-// until the first write to the store. By then the server has verified that the Raft log fits the repaired store.
+// until the first write to the repaired store. So the original files still exist if the server refuses to start because
+// the Raft log does not fit the repaired store.
 [[nodiscard]] std::string repair(const std::string& directory, std::string cause);
 
 }  // namespace whitewater::kv

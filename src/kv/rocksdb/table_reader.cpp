@@ -9,8 +9,8 @@
 namespace whitewater::kv {
 namespace {
 
-// The readahead for verifying an SST file. It is small because a write of the Raft log may have to wait for such a
-// read.
+// The readahead for verifying an SST file. It is small because the Raft log may be on the same disk, where a large read
+// would delay the log's writes.
 constexpr std::size_t verify_readahead_bytes = 64UL << 10;
 
 rocksdb::Options reader_options(TableReader::Access access, rocksdb::Env* env) {

@@ -20,9 +20,9 @@
 namespace whitewater::kv {
 namespace {
 
-// With less free disk space than this, the space of deleted records is reclaimed immediately and not whenever RocksDB
-// gets to it. For comparison, the Raft log stops growing at 128 MiB of free space, and a member refuses client writes
-// at 64 MiB (log/volume.hpp).
+// Below this much free disk space, RocksDB is told to compact SST files with deletions at once, to reclaim their space.
+// For comparison, the Raft log stops growing at 128 MiB of free space, and a member refuses client writes at 64 MiB
+// (log/volume.hpp).
 constexpr std::uint64_t room_short_bytes = 256UL << 20;
 constexpr double filter_bits_per_record = 8;
 
@@ -111,7 +111,8 @@ rocksdb::Options common_options(const RocksdbOptions& options) {
   table.block_cache = rocksdb::NewLRUCache(options.block_cache_bytes, 2);
   table.block_size = 8UL << 10;
   // Use Bloom filters, because an SST file with deletions overlaps older files and a read would have to search each of
-  // them. The files in the lowest level need no filter, because every record that is looked up exists.
+  // them. The lowest level needs no filters. The store looks up only records that its in-memory index lists, so a
+  // lookup that reaches that level always finds its record.
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(filter_bits_per_record));
   out.optimize_filters_for_hits = true;
   table.format_version = 5;
