@@ -69,8 +69,9 @@ int make_directories(const std::string& path) {
 
 }  // namespace
 
-// A file keeps the no-copy-on-write flag that it was created with, and new files inherit the flag from their directory.
-// So both the directory and the first segment, if it exists, must have the flag.
+// On a copy-on-write file system, an overwrite needs new space unless the file has the flag FS_NOCOW_FL. A file keeps
+// the flag that it was created with, and new files inherit the flag from their directory. So check both the directory
+// and the first segment file, if it exists.
 bool needs_space_to_overwrite(const std::string& log_dir) {
   if (!filesystem_of(log_dir).is_copy_on_write) return false;
   const auto is_exempt = [](const std::string& path) {
@@ -373,7 +374,8 @@ void DataDir::write_record(MetaRecord record) {
   WW_ASSERT_MSG(identity_damage_.empty(), "an identity that is only assumed stays off the disk");
   record.generation = meta_.generation + 1;
   const std::string copy = encode(record);
-  // The second copy is written only after the first copy is durable.
+  // The identity file holds the record twice. Sync the first copy before writing the second, so that a crash cannot
+  // damage both.
   for (const std::size_t at : {std::size_t{0}, meta_copy_bytes}) {
     const auto written = ::pwrite(meta_file_.get(), copy.data(), copy.size(), static_cast<off_t>(at));
     const bool is_whole = written == static_cast<ssize_t>(copy.size());

@@ -28,8 +28,8 @@ struct DataDirOptions {
   bool allow_other_name = false;  // Whether to take over a directory whose identity record has a different pod name.
   // If true, open() does not throw for a missing or damaged identity record, and identity_damage() reports it.
   bool may_lack_identity = false;
-  // Whether the directory holds a member's key-value store. If so, a missing identity record counts as lost even if
-  // there is no log.
+  // Whether the directory holds a key-value store. A store shows that the directory is not new, even if it has no log.
+  // A missing identity file is then reported as damage, and no new identity is created.
   bool holds_store = false;
 };
 
@@ -84,7 +84,8 @@ class DataDir {
   // Replaces a lost identity record with the ids that were derived from the directory's other files. It changes only
   // the memory, not the disk.
   void assume_identity(base::NodeId node, base::ClusterId cluster, base::Incarnation incarnation);
-  // Returns the contents that the file `identity` should have, which are two encoded copies of meta().
+  // Returns the bytes to write to the file `identity`. The file holds meta() twice, so that one copy survives a torn
+  // write.
   [[nodiscard]] std::string record_file() const;
   // Recreates the directory, the lock file and the identity record from the state in memory. The result is durable on
   // return.

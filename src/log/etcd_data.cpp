@@ -53,8 +53,9 @@ bool has_own_data(const std::string& data_dir) {
   return has_entry(data_dir, "identity") || has_entry(data_dir, "store.current");
 }
 
-// Returns the error message for a directory that holds already imported etcd data but no Whitewater data. The member
-// must not start, because the etcd data is stale by now and an empty cluster would be worse.
+// Returns the error message for a data directory in which etcd's data was once imported, but Whitewater's own data is
+// now missing. The member must not start. A second import would lose all writes since the first, and starting empty
+// would lose everything.
 std::string refusal_of_stale_import(const std::string& data_dir, const std::string& folder) {
   return data_dir + "/" + folder +
          " holds the data of an etcd as it was at its import, and Whitewater's data with all later writes is missing "
@@ -97,8 +98,8 @@ std::string refusal_of_etcd_data(const std::string& data_dir) {
     }
   }
   if (!of_etcd) return {};
-  // etcd's directory may be a harmless leftover. Earlier versions left it in place after an import, and also when they
-  // started without importing it.
+  // etcd's `member` subdirectory may be a harmless leftover, because earlier Whitewater versions never moved it away.
+  // Ignore it if its data has been imported, or if this member has started since etcd last wrote to it.
   const bool may_be_left_over = !has_entry(data_dir, without_etcd_name);
   if (may_be_left_over && (was_imported(data_dir) || last_start_of_member(data_dir) > of_etcd)) return {};
   if (!has_own_data(data_dir)) {

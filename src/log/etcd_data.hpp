@@ -1,6 +1,6 @@
-// These functions detect the files of a real etcd in a data directory. That prevents an empty cluster from replacing
-// that etcd, and data that was restored with etcd's tools from being ignored. They look only at the names and times of
-// etcd's files, and change nothing. docs/moving.md lists the possible states.
+// These functions detect the files of a real etcd in a data directory. Without this check, a member could start an
+// empty cluster in place of that etcd. It could also ignore data that was restored with etcd's tools. The functions
+// look only at the names and times of etcd's files, and change nothing. docs/moving.md lists the possible states.
 #pragma once
 
 #include <string>
@@ -14,9 +14,11 @@ inline constexpr const char* etcd_folder_name = "member";
 inline constexpr const char* imported_folder_name = "member.imported";
 // The name of the file that holds the fingerprint that etcd's files had when they were imported.
 inline constexpr const char* imported_name = "imported";
-// The name of a marker file that is created once etcd has been locked out of the data directory. An etcd directory
-// found next to this marker was put there later, whatever its timestamps are. The marker is normally empty.
-// was_wiped_like_etcd() reads a non-empty one as a note that somebody tried to wipe this member.
+// The name of a marker file that is created once etcd has been locked out of the data directory. If etcd data is found
+// next to this marker, it was put there later, whatever its timestamps are.
+//
+// The marker is normally empty. A start writes text into it if somebody has deleted the file `member`, which is how
+// operators wipe an etcd member (see was_wiped_like_etcd()).
 inline constexpr const char* without_etcd_name = "without_etcd";
 
 [[nodiscard]] bool holds_etcd_data(const std::string& data_dir);
@@ -29,9 +31,11 @@ inline constexpr const char* without_etcd_name = "without_etcd";
 // Returns whether a restore or an import has created a store in the directory, and the member has not bootstrapped its
 // cluster yet.
 [[nodiscard]] bool awaits_founding(const std::string& data_dir);
-// Returns whether somebody has deleted `member` from the data directory, which is the usual way to wipe an etcd member.
-// The next start recreates that file, but the result stays true until the start after that. The reason is that the
-// member may learn only while it runs that it was also removed from its cluster.
+// Returns whether somebody has deleted `member` from the data directory, which is the usual way to wipe an etcd member
+// before it rejoins. Whitewater keeps a placeholder file of that name, and recreates it at the next start.
+//
+// The result stays true for one more start. The member may learn only while it runs that it was removed from its
+// cluster, and must then rejoin when it restarts.
 [[nodiscard]] bool was_wiped_like_etcd(const std::string& data_dir);
 // Returns an error message, with advice, if etcd data in this directory prevents a member from starting. Otherwise
 // returns an empty string.

@@ -46,7 +46,7 @@ constexpr TypeRow types[] = {
     {"vmhgfs", Keeper::host},
     {"vmhgfs-fuse", Keeper::host},
     {"prl_fs", Keeper::host},
-    // These types are served by local programs on top of this machine's own directories and disks.
+    // The following FUSE file systems store their data in this machine's own directories or disks.
     {"bindfs", Keeper::host},
     {"mergerfs", Keeper::host},
     {"unionfs", Keeper::host},
@@ -55,7 +55,7 @@ constexpr TypeRow types[] = {
     {"cryfs", Keeper::host},
     {"fuseblk", Keeper::host},
     {"fuse-overlayfs", Keeper::kernel, true},  // Rootless Podman uses this type for a container's root file system.
-    // These types store their data on remote servers.
+    // The following file systems store their data on remote servers.
     {"sshfs", Keeper::network},
     {"glusterfs", Keeper::network},
     {"ceph", Keeper::network},

@@ -12,9 +12,9 @@ namespace whitewater::log {
 
 // Classifies a file system by who actually writes its files to a disk, which determines how far fsync can be trusted.
 enum class Keeper : std::uint8_t {
-  kernel,  // A local file system such as ext4, which this machine's kernel writes itself.
-  // A directory that is passed through by a local program or by the virtual machine's host. Durability depends on that
-  // program or host.
+  kernel,  // A local file system such as ext4. No FUSE program or remote server is involved, so fsync can be trusted.
+  // A local FUSE file system such as bindfs, or a directory that a virtual machine's host shares with it. Durability
+  // depends on the FUSE program or on the host.
   host,
   network,  // A network file system such as NFS. A sync may not have reached a disk, and file locks are unreliable.
   // A file system whose server cannot be identified, such as 9p or an unrecognized FUSE type. It may lose synced

@@ -119,8 +119,8 @@ inline constexpr std::size_t empty_batch_bytes = sizeof(BatchHeader) + restating
 inline constexpr std::size_t batch_bytes_max = (sizeof(BatchHeader) + 4 * small_record_bytes + entry_record_bytes +
                                                 core::entry_payload_bytes_max + block_bytes - 1) /
                                                block_bytes * block_bytes;
-// The size limit of a batch, except for a batch that holds a single large entry. Earlier versions treat any longer
-// batch as damage.
+// The size limit of a log batch. Only a batch that holds a single large entry may exceed it, up to batch_bytes_max.
+// Whitewater versions that do not support large entries treat a batch above this limit as damage.
 inline constexpr std::size_t ordinary_batch_bytes_max =
     batch_bytes_max - (core::entry_payload_bytes_max - core::ordinary_payload_bytes_max);
 
@@ -172,12 +172,15 @@ enum class HeaderCheck : std::uint8_t {
 [[nodiscard]] HeaderCheck check_segment_header(std::string_view block, SegmentHeader& header);
 [[nodiscard]] HeaderCheck check_batch_header(std::string_view block, std::uint64_t log_id, BatchHeader& header);
 [[nodiscard]] bool is_payload_intact(const BatchHeader& header, std::string_view batch);
-// Returns a log id with which the batch header in `block` has a correct checksum. Such an id exists for any block, so
-// the caller must confirm it with a second header.
+// Works out the log id from the batch header in `block`, for a damaged log whose segment headers are unreadable. This
+// is possible because the log id seeds the header's checksum. Some id fits any block, even garbage, so the caller must
+// confirm the result with a second header.
 [[nodiscard]] std::uint64_t log_id_that_fits(std::string_view block);
-// Returns whether the batch after this intact one may be in another segment. That is the case if this batch fills its
-// segment, or is the special empty batch that the writer adds when it leaves a segment early. Earlier versions wrote no
-// such batch, so for their batches it is enough that the largest possible batch would not fit after this one.
+// Returns whether the log may continue in another segment after this intact batch. That is the case if the batch fills
+// its segment, or is the empty batch with which the writer closes a segment early.
+//
+// Older Whitewater versions wrote no closing batch. For a batch that they wrote, the result is true if the segment has
+// less than batch_bytes_max left.
 [[nodiscard]] bool may_end_segment(const BatchHeader& header, std::string_view batch, std::uint32_t segment_bytes);
 
 // Decodes the entries from `first` to `ref.last` out of `batch`, which holds a complete batch as read from disk. Fails

@@ -66,8 +66,8 @@ class ReadOnlySegments final : public LogImage {
       if (item->path().extension() == extension) ++slot_count_;
     }
     if (error) refuse_to_read(dir_, error);
-    // Check all files twice. The first pass finds the largest file size, so that the second pass can report a truncated
-    // file.
+    // All segment files must have the same size. The first pass finds the largest size, and the second pass reports any
+    // smaller file as truncated.
     for (int round = 0; round < 2; ++round) {
       for (Slot slot = 0; slot < std::max<Slot>(slot_count_, 1); ++slot) check_file(slot);
     }

@@ -102,9 +102,9 @@ void LogPlanner::push(Item item, std::size_t bytes) {
 void LogPlanner::on_release(Index upto) {
   released_ = std::max(released_, std::min(upto, last_index_));
   advance_first_live();
-  // A segment is freed only when `released_` reaches the highest index ever written to it. After a truncation, that
-  // index can be beyond the end of the log, so only further appends can free the segment. Let a full log grow by one
-  // segment to make room for them.
+  // A segment is freed only when the entries up to the highest index ever written to it have been discarded. After a
+  // truncation, that index can be beyond the end of the log. The log must then reach that index again before it can
+  // free the segment. So let a full log grow by one segment.
   if (!live_.empty() && is_full() && released_.next() >= last_index_ && live_.front().max_index > last_index_) {
     limits_.segments_max = std::max(limits_.segments_max, std::min(slots_ + 1, segment_files_max));
   }
@@ -233,16 +233,17 @@ std::optional<BatchRef> LogPlanner::locate(Index index) const {
 }
 
 std::size_t LogPlanner::entry_payload_bytes_max() const {
-  // An entry must fit into one segment, in a batch of its own, next to the header block and the last block, which is
-  // reserved for a marker batch.
+  // An entry must fit into one segment, in a batch of its own. Two blocks of the segment are not available: the first
+  // holds the segment header, and the last is reserved for a batch without entries.
   const std::size_t room = limits_.segment_bytes - 2 * block_bytes - empty_batch_bytes;
   return std::min(core::entry_payload_bytes_max, room - entry_record_bytes);
 }
 
 std::uint64_t LogPlanner::available_bytes() const { return available_bytes_with(segments_to_come()); }
 
-// Returns the free space in the segment files that already exist. If only files that are yet to be created have space,
-// it returns 1 instead of 0, so that the leader keeps sending one entry at a time.
+// Returns the free space in the segment files that already exist. A follower reports this value to the leader. The
+// leader accepts a proposal only if a majority has more space than the uncommitted entries need. So if only future
+// files have space, return 1 instead of 0, which still lets one proposal through at a time.
 std::uint64_t LogPlanner::certain_bytes() const {
   return std::max<std::uint64_t>(available_bytes_with(0), available_bytes() > 0 ? 1 : 0);
 }
@@ -256,8 +257,8 @@ std::uint64_t LogPlanner::available_bytes_with(std::uint32_t new_segments) const
   const std::uint64_t reserve = limits_.reserve_segments;
   const std::uint64_t whole = free_.size() + (roll_ ? 1U : 0U) + new_segments;
   std::uint64_t bytes = whole > reserve ? (whole - reserve) * packing : 0;
-  // Add the room left in the current segment, unless fewer than `reserve` other segments are free. In that case the
-  // room is part of the reserve, which proposals must not use.
+  // Proposals must leave `reserve` segments free for elections and configuration changes. The rest of the current
+  // segment is available to proposals only if that many other segments are free.
   if (whole >= reserve && !live_.empty() && !roll_) bytes += tail_room_bytes();
   const std::uint64_t queued = queued_bytes_ == 0 ? 0 : queued_bytes_ + queued_bytes_ / 8 + block_bytes;
   return bytes > queued ? bytes - queued : 0;
@@ -269,8 +270,9 @@ std::uint64_t LogPlanner::reserve_bytes() const {
   constexpr std::uint64_t upkeep_blocks_min = 12;
   if (stalled_) return 0;
   const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
-  // The space that a full log can still use is one free segment, or the rest of the current segment if none is free.
-  // The two are not added, because an entry that does not fit into the current segment leaves the rest of it unused.
+  // A log that is full for proposals normally still has one reserved segment. Count that segment, or the rest of the
+  // current segment if no other is available. Do not add the two, because an entry that does not fit into the current
+  // segment leaves the rest of it unused.
   std::uint64_t bytes = usable;
   if (free_.empty() && !roll_ && segments_to_come() == 0) bytes = live_.empty() ? 0 : tail_room_bytes();
   const std::uint64_t kept = std::max<std::uint64_t>(usable / 8, upkeep_blocks_min * block_bytes);
@@ -289,8 +291,8 @@ std::uint32_t LogPlanner::segments_to_come() const {
 }
 
 std::uint32_t LogPlanner::tail_room_bytes() const {
-  // The segment's last block is reserved for a batch without entries. Its header carries `first_live`, so even a full
-  // log can record which segments it no longer needs.
+  // The segment's last block is reserved for a batch without entries. Every batch header records the oldest segment
+  // that is still needed. So even a full log can write the batch that allows older segment files to be reused.
   const std::uint32_t end = limits_.segment_bytes - block_bytes;
   return tail_offset_ < end ? end - tail_offset_ : 0;
 }

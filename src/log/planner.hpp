@@ -80,8 +80,9 @@ class LogPlanner {
   // no further file until on_growth_retry() is called.
   void on_segment_add_failed(Slot slot);
   void on_growth_retry();
-  // Reports that the volume has room for `segments` more segment files. Until creating a file fails, the planner counts
-  // them as available space, and appends may wait for them.
+  // Reports that the volume has room for `segments` more segment files. The log counts those future files as available
+  // space, so an append may wait for one instead of being rejected. A failure to create a file resets the number to
+  // zero.
   void on_room_to_grow(std::uint32_t segments) { room_to_grow_ = segments; }
   // Lowers the number of segment files that the volume has room for, after something else has used disk space. A higher
   // number is ignored, so that it cannot override an earlier failure to create a file.
@@ -131,8 +132,9 @@ class LogPlanner {
   // Like available_bytes(), but excludes the segment files that are yet to be created, because a volume that fills up
   // may have no room for them. Returns 0 only if available_bytes() is 0.
   [[nodiscard]] std::uint64_t certain_bytes() const;
-  // Returns how many bytes a full log still accepts for entries that the leader has already sent. At least an eighth of
-  // a segment stays free.
+  // Returns how many bytes the log can still store after is_full() has become true. This reserve is for entries that
+  // the leader sent before it learned that the log is full. The result excludes at least an eighth of a segment, which
+  // is kept for terms, votes and no-op entries.
   [[nodiscard]] std::uint64_t reserve_bytes() const;
   // Returns whether queued appends are waiting for a segment to be released or added.
   [[nodiscard]] bool stalled_for_space() const { return stalled_; }
@@ -249,10 +251,11 @@ class LogPlanner {
   std::uint64_t next_sequence_ = 1;
   std::uint32_t chain_ = 0;
   std::uint64_t batches_written_ = 0;
-  // The sequence number of the last batch that this process wrote with new records in it (that is, not an empty marker
-  // batch).
+  // The sequence number of the last batch in which this process wrote appended data. Batches that only update the log's
+  // own bookkeeping do not count.
   std::uint64_t news_sequence_ = 0;
-  // The highest `durable_upto` value that was written into a batch header or segment header.
+  // Each batch header and segment header records up to which batch the log was durable (`durable_upto`). This is the
+  // highest such batch sequence number written so far.
   std::uint64_t vouched_sequence_ = 0;
   // The sequence number of the last batch that contains a truncation or a reset.
   std::uint64_t superseding_sequence_ = 0;
@@ -267,14 +270,17 @@ class LogPlanner {
   // in a durable batch header.
   std::deque<ReleasedSlot> released_slots_;
   std::uint64_t first_live_ = 0;
-  std::uint64_t announced_first_live_ = 0;  // The latest value of first_live_ that a submitted batch carries.
+  // The sequence number of the oldest segment that is still needed, as recorded in the last batch header that was
+  // submitted for writing.
+  std::uint64_t announced_first_live_ = 0;
   std::uint32_t slots_ = 0;
   // The configured limit on the number of segment files. Unlike `limits_.segments_max`, it is not raised when the log
   // has more files than that.
   std::uint32_t budget_slots_ = 0;
   std::uint32_t overflow_slots_ = 0;
-  // The segment files whose header may record a total file count above `budget_slots_`. The log cannot shrink to its
-  // budget while there are any, because the next start would report the deleted files as lost.
+  // Each segment header records how many segment files exist, so that a restart can detect lost files. This set holds
+  // the files whose header may record more than `budget_slots_`. The log must not delete its surplus files until the
+  // set is empty, or the next start would report them as lost.
   std::set<Slot> counting_overflow_;
   bool growing_ = false;
   bool growth_refused_ = false;

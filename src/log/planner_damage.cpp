@@ -1,5 +1,6 @@
 // This file implements how LogPlanner handles damaged segment files, and the queries that the scrub and the repair use.
-// A damaged segment is released like any other. It then waits for its file to be recreated, instead of becoming free.
+// A damaged segment stays in the log until its entries are no longer needed, as an intact one does. Its file is then
+// recreated before it is reused.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -49,21 +50,24 @@ bool LogPlanner::is_damage_unannounced() const {
   });
 }
 
-// Returns whether the log should move to a new segment although no append requires it. Until a segment file is free,
-// appends continue even in a damaged segment, because a full volume must not prevent the member from voting.
+// Returns whether the log should move to a new segment although no append requires it, for example because the current
+// one is damaged. The move has to wait for a free segment file. Until then, appends continue in the current segment,
+// because a full volume must not prevent the member from voting.
 bool LogPlanner::must_leave_segment() const {
   if (roll_) return false;
   const bool has_marker_block = tail_offset_ + block_bytes <= limits_.segment_bytes;
-  // Leave the segment if it is damaged, or if it has no block left for the empty batch that records which segments can
-  // be reused. The second case cannot wait for the next append, because a full log gets no appends.
+  // Leave the segment if it is damaged. Also leave it if an empty batch is needed and no longer fits. That batch
+  // records which old segment files can be reused. The batch of the next append would record this too, but a full log
+  // gets no appends.
   return is_tail_damaged() || (!has_marker_block && wants_marker());
 }
 
 // Returns the index up to which entries must be discarded before `segment` can be freed. Normally this is the highest
-// index ever written to the segment. After a truncation, an idle log may never reach that index again.
+// index ever written to the segment, even if that entry was truncated later.
 //
-// So while a damaged file waits to be replaced, truncated entries are left out. That starts only once the truncation is
-// durable, because a crash would otherwise bring them back.
+// An idle log may never reach that index again, which would block the replacement of a damaged segment file. So while
+// any file is damaged, truncated entries do not count. This applies only once the truncation is durable, because a
+// crash could otherwise bring those entries back.
 Index LogPlanner::needed_upto(const LiveSegment& segment) const {
   if (damaged_.empty() || superseding_sequence_ > durable_sequence_) return segment.max_index;
   const auto& refs = index_.refs();

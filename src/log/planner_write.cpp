@@ -48,8 +48,9 @@ void LogPlanner::seal() {
   if (tail_room_bytes() > 0) {
     write_batch(Plan{});
   } else if (free_.size() > limits_.reserve_segments) {
-    // There is no room for an empty batch, so start the next segment instead. A segment header also has a
-    // `durable_upto` field, so it records just as well that the last batch is durable.
+    // A later header must record that the last batch is durable, so that recovery can tell damage to that batch from a
+    // torn write. An empty batch no longer fits into this segment. Start the next segment instead, because a segment
+    // header records the same fact.
     const bool has_started = start_roll();
     WW_ASSERT(has_started);
     maybe_grow();
@@ -75,9 +76,9 @@ void LogPlanner::take_leading_marks() {
 // they wait until they fill a batch or the write in flight completes.
 bool LogPlanner::may_write_now() const {
   if (in_flight_.size() >= limits_.writes_in_flight_max) return false;
-  // With nothing queued, the only possible write is an empty batch that makes obsolete segments reusable. It may use
-  // the segment's last block, which appends must leave free. Otherwise a full log could never write it, and would stay
-  // full.
+  // With nothing queued, the only possible write is an empty batch. Its header tells recovery to ignore the obsolete
+  // segments, so that their files can be reused. This batch may use the segment's last block, which appends must leave
+  // free. Without that block, a full log would stay full.
   if (queue_.empty()) {
     return wants_marker() && in_flight_.empty() && tail_offset_ + block_bytes <= limits_.segment_bytes;
   }
@@ -249,8 +250,9 @@ bool LogPlanner::start_roll() {
   header.vote = placed_hard_state_.vote.value;
   header.segment_bytes = limits_.segment_bytes;
   header.prev_crc = chain_;
-  // Startup compares this count with the segment files that exist, to detect lost ones. Leave out the files beyond the
-  // size budget only if they are about to be deleted, and the next segment will not need one of them.
+  // Startup compares this count with the segment files that exist, to detect lost ones. Normally all files count. The
+  // files beyond the size budget are left out when they can be deleted, which requires that they are unused and that
+  // another file is free for the next segment.
   header.slot_count = is_overflow_unused() && free_slots_in_budget() > 0 ? budget_slots_ : slots_;
   if (header.slot_count > budget_slots_ && slot < budget_slots_) counting_overflow_.insert(slot);
 

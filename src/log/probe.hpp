@@ -18,7 +18,8 @@ inline constexpr std::uint32_t probe_writes_warmup = 2;
 inline constexpr base::Duration probe_time_max = base::milliseconds(12);
 
 struct ProbeResult {
-  base::Duration p50{0};  // The median write latency, or zero if no measured write finished in time.
+  // The median write latency. It is zero if a write failed, or if the warm-up writes alone used up `probe_time_max`.
+  base::Duration p50{0};
   std::uint32_t writes = 0;
   int error = 0;  // The errno of a failed write, or 0 if none failed.
 };

@@ -34,9 +34,11 @@ void RaftLog::on_damage(Slot slot, const std::string& sentence, std::optional<By
   run_planner();
 }
 
-// Marks the segment file `slot` as damaged, along with any other segment file that has been deleted, because files are
-// seldom deleted one at a time. Marking the current file makes the log switch to a free one. So the free files are
-// checked first, and the log never switches to a deleted file.
+// Marks the segment file `slot` as damaged. It also marks every other segment file that has been deleted, because files
+// are seldom deleted one at a time.
+//
+// The unused files are marked first. Marking the file that the log is writing to makes the log switch to an unused
+// file, which must not be a deleted one.
 void RaftLog::note_damage(Slot slot, const SegmentDamage& damage) {
   WW_ASSERT(slot < files_.slot_count());
   if (!planner_.is_damaged(slot)) {
@@ -64,8 +66,8 @@ void RaftLog::adopt(Slot slot, UniqueFd file) {
     sink_.info("log", "a damaged segment file was made anew", {{"path", files_.path(slot)}});
   UniqueFd old = files_.set(slot, std::move(file));
   if (!old.is_open()) return;
-  // Truncate the old file to free its space, because an idle writer thread may keep it open. A file that was moved
-  // rather than deleted is left intact.
+  // `old` is the segment file that has just been replaced. An idle writer thread may keep it open, so truncate it to
+  // free its disk space. Do that only if the file has no name left: somebody may have moved it elsewhere to keep it.
   struct stat status{};
   if (executor_->strategy() == Strategy::buffered && ::fstat(old.get(), &status) == 0 && status.st_nlink == 0) {
     [[maybe_unused]] const int ignored = ::ftruncate(old.get(), 0);

@@ -390,9 +390,9 @@ void Recovery::drop_kept_from(Index from) {
   }
 }
 
-// Checks whether the data after the recovered end of the log is only stale leftovers, or shows damage. A batch or
-// segment header whose `durable_upto` reaches the first missing batch proves that this batch was acknowledged, and
-// recovery then fails.
+// Checks whether the log really ends where the scan stopped, or whether the next batch was lost to damage. Each batch
+// header and segment header records up to which batch the log was durable when the header was written. If any header
+// shows that the next batch was durable, acknowledged data is lost, and recovery fails.
 bool Recovery::look_for_proof() {
   if (!look_in(log_.live.back().slot, log_.tail_offset_bytes)) return false;
   for (Slot slot = 0; slot < image_.slot_count(); ++slot) {
@@ -412,9 +412,9 @@ bool Recovery::look_for_proof() {
     BatchHeader first;
     const bool has_batch = check_batch_header(block, log_.log_id, first) == HeaderCheck::valid;
     const bool lost_its_header = has_batch && first.segment_sequence > head.header.sequence;
-    // A file without a valid header may hold batches that were acknowledged, so search it for them if its first data
-    // block is not empty. If the log may have continued in another segment, search it in any case, because damage may
-    // have zeroed that block.
+    // A file without a valid segment header may still hold acknowledged batches, so search it if its first data block
+    // is not empty. If the last recovered segment is full or was closed, this file could be its successor. Then search
+    // the file even if that block is empty, because damage may have zeroed it.
     const bool may_hold_more = head.check != HeaderCheck::valid && (log_.may_end_segment || !is_blank(block));
     const bool is_suspect = is_newer || lost_its_header || may_hold_more;
     if (is_suspect && !look_in(slot, block_bytes)) return false;

@@ -1,7 +1,7 @@
 // salvage() extracts what is left of a log that recover() rejects as corrupt or unreadable. It reads every block and
-// finds every intact batch, wherever it lies. If it can prove them, it also returns the end of the log and the hard
-// state. It does not decide which entries belong to the log: the caller does that by following the terms back from the
-// end.
+// finds every intact batch, wherever it lies. It also returns the log's last entry and the hard state, unless the
+// damage makes those uncertain. It does not decide which entries belong to the log: the caller does that by following
+// the terms back from the last entry.
 //
 // It reads only through LogImage, changes nothing, and may run on any thread. An unreadable block counts as damaged.
 #pragma once
@@ -34,7 +34,8 @@ struct SalvagedLog {
   std::uint64_t log_id = 0;
   Incarnation next_incarnation{1};  // An incarnation greater than any that was found in the files.
 
-  // The last term and vote that the log recorded. It is nullopt if the damage could hide a later vote or later entries.
+  // The last term and vote that the log recorded. It is nullopt if damaged parts of the log could hide a later vote or
+  // later entries.
   std::optional<core::HardState> hard_state;
   Index last_index;  // The index of the log's last entry. It is valid only if `hard_state` is set.
   Term last_term;    // The term of the entry at `last_index`, or zero if it is unknown.
@@ -45,7 +46,8 @@ struct SalvagedLog {
 
   // The disk locations of the entries in `spans`, in the same order and without overlap.
   std::vector<SalvagedPiece> pieces;
-  std::vector<Slot> idle_slots;  // The segment files that are not needed to prove where the log ends.
+  // The segment files that salvage() did not need in order to determine the log's last entry, term and vote.
+  std::vector<Slot> idle_slots;
 };
 
 [[nodiscard]] SalvagedLog salvage(LogImage& image);
@@ -58,9 +60,9 @@ struct SalvagedLog {
 // A segment file that is truncated to this size keeps its header and its first batch header, which show what the file
 // was used for.
 inline constexpr std::uint32_t spare_slot_kept_bytes = 8192;
-// Returns the segment files of a damaged log that may be truncated to spare_slot_kept_bytes to free disk space. Reading
-// the log again afterwards yields the same last index, the same vote and the same entries above `upto`. Returns no
-// files if `log.hard_state` is unknown.
+// Returns the segment files of a damaged log that may be truncated to spare_slot_kept_bytes to free disk space. The
+// caller must no longer need the entries up to index `upto`. The returned files hold no later entry, and are not needed
+// to determine the log's last index and vote. Returns no files if `log.hard_state` is unknown.
 [[nodiscard]] std::vector<Slot> spare_slots(const SalvagedLog& log, Index upto);
 
 }  // namespace whitewater::log

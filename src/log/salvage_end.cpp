@@ -1,11 +1,16 @@
-// This file determines the last entry, term and vote of a damaged log. A "run" is the time from one start of the
-// process to the next. A batch is "vouched for" if the `durable_upto` field of a later header shows that it was
-// durable. The steps are:
-// 1. Start at the newest batch that a header of the same run vouches for. No recovery can have dropped that batch.
-// 2. Follow the intact batches that continue it, as recovery would, up to a torn or damaged one.
-// 3. If a later batch was vouched for, or the batches so far do not show the term and vote, skip the damaged part and
-//    repeat step 2. Resume only at data of the newest run, because recovery has dropped such data of earlier runs.
+// This file determines the last entry, term and vote of a damaged log.
+//
+// The log is a chain of batches. Each batch header and segment header records up to which batch the log was durable
+// when the header was written. The code says that the header "vouches for" those batches. A "run" is the time from one
+// start of the member to the next.
+//
+// The steps are:
+// 1. Start at the newest batch that was vouched for in its own run. No restart can have discarded that batch.
+// 2. Follow the intact batches after it, as recovery would, up to a torn or damaged one.
+// 3. If a later batch was vouched for, or the term and vote are still unknown, skip the damage and repeat step 2.
 // 4. Accept the result only if no unreadable block could hide a later batch.
+//
+// Step 3 resumes only at data of the newest run. Older data after a gap may have been discarded at a restart.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -19,7 +24,7 @@ bool is_unreadable(const SeenSlot& slot, std::uint32_t offset) {
                      [offset](const ByteRange& range) { return range.begin <= offset && offset < range.end; });
 }
 
-// The location at which the log would have written its next batch after a given ChainPoint.
+// The place on disk where the next batch would be if the log continued after its last known batch.
 struct NextPlace {
   std::uint64_t segment_sequence = 0;
   std::uint32_t offset_bytes = 0;
@@ -32,8 +37,9 @@ class EndProof {
 
   std::optional<ProvenEnd> run() {
     const std::uint64_t vouched = seen_.runs.rbegin()->second.vouched_max;
-    // The `durable_upto` values in the headers never decrease across restarts. If an earlier process wrote a higher one
-    // than the newest process, the newest data is missing, and the end of the log cannot be determined.
+    // Headers record up to which batch the log was durable, and that number never decreases across restarts. If the
+    // highest number comes from before the member's last restart, the newest headers are missing. The end of the log
+    // then cannot be determined.
     const auto is_ahead = [vouched](const auto& run) { return run.second.vouched_max > vouched; };
     if (std::any_of(seen_.runs.begin(), seen_.runs.end(), is_ahead)) return std::nullopt;
 
@@ -73,9 +79,9 @@ class EndProof {
                                 [sequence](const SeenBatch& batch) { return batch.point.sequence < sequence; });
   }
 
-  // Returns whether the recovery at a later restart dropped this batch. A restarted process counts all recovered
-  // batches as durable. So if it wrote a `durable_upto` below this batch's sequence number, it had not recovered this
-  // batch.
+  // Returns whether a later restart discarded this batch from the log. Every header that a restarted process writes
+  // reports all recovered batches as durable. So if such a header does not report this batch as durable, the restart
+  // did not recover it.
   [[nodiscard]] bool was_dropped(const SeenBatch& batch) const {
     return std::any_of(seen_.runs.upper_bound(batch.incarnation), seen_.runs.end(),
                        [&](const auto& run) { return run.second.vouched_min < batch.point.sequence; });
@@ -91,8 +97,9 @@ class EndProof {
     return found;
   }
 
-  // Returns the first point in the log, at or after the batch number `sequence`, that has an intact batch or segment
-  // header. Only data written since the process last restarted counts.
+  // Finds the position after a damaged part of the log at which reading can resume. Returns the first intact batch or
+  // segment header from batch number `sequence` on, or nullopt if there is none. Data from before the member's last
+  // restart is ignored.
   [[nodiscard]] std::optional<ChainPoint> point_behind(std::uint64_t sequence) const {
     const auto batch = std::find_if(batches_from(sequence), seen_.batches.end(),
                                     [&](const SeenBatch& b) { return b.is_whole && b.incarnation == newest_run_; });
@@ -128,8 +135,8 @@ class EndProof {
     return {batch->segment_sequence, batch->end_bytes, batch->may_end_segment};
   }
 
-  // Returns whether the log files hold a batch or segment header after `end` that was written since the process last
-  // restarted.
+  // Returns whether the log files hold any batch or segment header after `end`. Data from before the member's last
+  // restart is ignored.
   [[nodiscard]] bool has_tail(ChainPoint end) const {
     return point_behind(end.sequence + 1) ||
            std::any_of(batches_from(end.sequence + 1), seen_.batches.end(),
@@ -140,16 +147,16 @@ class EndProof {
     return std::any_of(seen_.slots.begin(), seen_.slots.end(), [](const SeenSlot& s) { return !s.unreadable.empty(); });
   }
 
-  // Returns whether the file `slot` cannot hold anything after the end of the log. That is the case if it was never
-  // used, or holds an older segment than the one that `next` points into.
+  // Returns true if the segment file `slot` is certain to hold no batch at or after `next`. That is the case if the
+  // file was never used, or holds an older segment than the one that `next` points into.
   [[nodiscard]] static bool is_past(const SeenSlot& slot, const NextPlace& next) {
     if (slot.header_sequence == 0) return slot.begins_blank && slot.segment_sequence == 0;
     return slot.segment_sequence < next.segment_sequence;
   }
 
   // Returns whether an unreadable block could hide batches at or after `next`, where the log appears to end. `has_tail`
-  // means that some data was found after that point. Such data may be a torn write or may have been acknowledged, so
-  // every block that could show which must be readable.
+  // means that some data was found after `next`. That data may be a torn write, or may have been acknowledged. Any
+  // later header could prove the acknowledgement, so all later blocks must then be readable.
   [[nodiscard]] bool may_hide_more(const NextPlace& next, bool has_tail) const {
     const auto is_own = [&](const SeenSlot& slot) { return slot.header_sequence == next.segment_sequence; };
     const bool is_slot_known = std::any_of(seen_.slots.begin(), seen_.slots.end(), is_own);

@@ -42,9 +42,9 @@ class Surveyor {
 
   LogImage& image_;
   Survey seen_;
-  // The salvaged entry ranges whose `prev_term` is still unknown, because they start a batch and the preceding entry is
-  // in an earlier batch. Each pair holds the range's index in `seen_.pieces` and the log position just before its
-  // batch.
+  // The elements of `seen_.pieces` (ranges of log entries) whose `prev_term` is not known yet, because the preceding
+  // entry is in an earlier batch. Each pair holds the element's index and identifies the previous batch. run() fills in
+  // the terms after all batches have been read.
   std::vector<std::pair<std::size_t, ChainPoint>> unlinked_;
 };
 
@@ -157,8 +157,9 @@ bool Surveyor::note_batch(Slot slot, std::uint32_t offset, const BatchHeader& he
   return seen.is_whole;
 }
 
-// Decodes the batch's records into `seen`, and adds its entry ranges to seen_.pieces. Returns false, and adds no range,
-// if the records contradict each other or the header.
+// Decodes the records of one batch. Stores the resulting hard state and last entry in the argument `seen`, and adds the
+// location of the batch's entries to the scan's result. Returns false, and adds nothing, if the records contradict each
+// other or the header.
 bool Surveyor::read_records(const BatchHeader& header, std::string_view batch, SalvagedPiece place, SeenBatch& seen) {
   base::ByteReader reader(batch.substr(sizeof header, header.payload_bytes));
   std::vector<SalvagedPiece> pieces;

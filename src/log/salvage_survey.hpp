@@ -1,7 +1,8 @@
 // This file has the internals of salvage(). survey() scans the segments and records every intact segment header and
-// batch header. The batches form a tree, because each links to its predecessor and a batch that a recovery dropped
-// starts a dead branch. prove_end() finds the end of the live branch. Both may run on any thread and do no I/O of their
-// own. They need about 150 bytes of memory per batch.
+// batch header. Each batch links to its predecessor. The links form a tree, because batches that were discarded at a
+// restart may remain on disk as dead branches. prove_end() finds the end of the live branch.
+//
+// Both functions may run on any thread and do no I/O of their own. They need about 150 bytes of memory per batch.
 #pragma once
 
 #include <compare>
@@ -45,13 +46,15 @@ struct SeenSlot {
   // The sequence number in the file's segment header, or zero if the file has no intact header that belongs to it.
   std::uint64_t header_sequence = 0;
   std::uint64_t segment_sequence = 0;  // The highest segment sequence number in the file's header and in its batches.
-  // The highest batch sequence number that the file's header or any of its batches refers to.
+  // The highest sequence number among the batches in this segment file. If the file has only a segment header, it is
+  // the number of the last batch before the segment.
   std::uint64_t point_sequence = 0;
   bool begins_blank = false;          // Whether the file's first two blocks are all zeros.
   std::vector<ByteRange> unreadable;  // The file's unreadable byte ranges, in ascending order.
 };
 
-// The lowest and the highest `durable_upto` value that one run (incarnation) of the process wrote into its headers.
+// Each batch header and segment header records up to which batch the log was durable. This is the lowest and the
+// highest such batch number that was written between two restarts of the member.
 struct SeenRun {
   std::uint64_t vouched_min = 0;
   std::uint64_t vouched_max = 0;
@@ -66,7 +69,8 @@ struct Survey {
   // Every batch in the segment files whose header is intact, without duplicates, sorted by sequence number and
   // checksum.
   std::vector<SeenBatch> batches;
-  // For each start of the member (incarnation), the range of `durable_upto` values in the log headers that it wrote.
+  // The range of batch numbers that the log's headers report as durable, for each start of the member. The key is the
+  // member's start counter (incarnation).
   std::map<std::uint64_t, SeenRun> runs;
   std::vector<SeenSlot> slots;
   std::vector<SalvagedPiece> pieces;
@@ -75,8 +79,8 @@ struct Survey {
   // Returns the header of the newest segment that directly follows the batch identified by `point`, or nullptr if there
   // is none.
   [[nodiscard]] const SegmentHeader* header_at(ChainPoint point) const;
-  // Returns the index and term of the log's last entry just after the batch identified by `point`. Returns nullopt if
-  // damaged or missing batches leave that unknown.
+  // Returns the index and term of the entry that was last in the log when the batch `point` had been written. Returns
+  // nullopt if damaged or missing batches leave that unknown.
   [[nodiscard]] std::optional<TermRun> last_at(ChainPoint point) const;
 };
 

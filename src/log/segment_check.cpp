@@ -72,8 +72,9 @@ class SegmentWalk {
     const auto batch = reader_.view(begin, header->length_bytes);
     if (batch.empty()) return report(begin, "the device cannot read a batch");
     if (!is_payload_intact(*header, batch)) return report(begin, "a batch is damaged");
-    // Check the link to the next batch. If the disk lost a write, its location may still hold an intact older batch
-    // that a recovery dropped. Either of the two batches may be the stale one, so report both.
+    // Each batch header repeats the checksum of the previous batch's header, so check that the next batch matches this
+    // one. A mismatch means that the disk lost a write, and an older but intact batch is still in its place. The
+    // mismatch does not show which of the two batches is the old one, so report both.
     const auto next = batch_at(offset_);
     if (!next || next->prev_crc == header->crc) return;
     offset_ += next->length_bytes;

@@ -86,8 +86,9 @@ GrownSegment SegmentGrower::make(Request request) {
   grown.slot = request.slot;
   grown.error = make_log_directory(dir_);
   if (grown.error != 0) return grown;
-  // A replacement for an existing segment file needs extra space only until the old file is freed. It may therefore use
-  // half of the free space that is reserved for the key-value store, which an additional segment may not.
+  // Part of the volume is kept free so that the key-value store can flush and compact. An additional segment file must
+  // not use that reserve. A replacement for an existing file may use half of it, because the old file's space is freed
+  // right afterwards.
   const VolumeSpace volume = volume_space(dir_);
   const bool has_room = request.replaces ? volume.free_bytes >= segment_bytes_ + volume.reserve_bytes / 2
                                          : volume.spare_bytes() >= segment_bytes_;

@@ -41,9 +41,10 @@ std::optional<SegmentHeader> header_of(LogImage& image, Slot slot) {
   return header;
 }
 
-// Returns the highest `first_live` (the oldest segment still needed) that is recorded on disk. A segment header has
-// only the value from the start of its segment, so the batches of the newest segment are read too. So are the batches
-// of its predecessor, in which the log continues if a crash made the newest segment unreachable.
+// Returns the sequence number of the oldest segment that is still needed, which is the highest `first_live` in any
+// header on disk. A segment header has only the value from the start of its segment, so the batch headers of the last
+// two segments are read too. The second to last matters because the log continues there if recovery has abandoned the
+// newest segment.
 std::uint64_t announced_first_live(LogImage& image) {
   std::map<std::uint64_t, SegmentHeader> headers;
   for (Slot slot = 0; slot < image.slot_count(); ++slot) {
@@ -66,9 +67,9 @@ std::uint64_t announced_first_live(LogImage& image) {
   return first_live;
 }
 
-// Returns whether the damaged segment file `slot` provably held nothing that the recovered log needs. If the file had
-// held a segment from the start or the middle of the log, recovery would have failed. So a file with unknown content
-// matters only if it could have held a further segment after the recovered end.
+// Returns whether the damaged segment file `slot` is certain to have held nothing that the recovered log needs.
+// Recovery has succeeded without the file, so the file did not hold the start or the middle of the log. It could still
+// have held the last segment. That is ruled out if the recovered log ends in a segment that is neither full nor closed.
 bool is_spare(LogImage& image, Slot slot, const RecoveredLog& log) {
   if (const auto header = header_of(image, slot)) {
     if (log.is_fresh || header->log_id != log.log_id) return false;

@@ -62,8 +62,9 @@ std::optional<Strategy> StrategyFsm::on_window(base::Duration p50) {
   return std::nullopt;
 }
 
-// Resumes monitoring io_uring after blocking threads did not prove faster. The latency that triggers the next try of
-// threads is at least doubled, so there are only a few tries however long the member runs.
+// Resumes monitoring the latency of io_uring. It is called when the log has tried writer threads as an alternative, and
+// they were not faster. The latency that triggers the next trial is at least doubled, so there are only a few trials
+// however long the member runs.
 void StrategyFsm::watch_again() {
   state_ = State::watching;
   limit_ = 2 * std::max(limit_, uring_p50_);

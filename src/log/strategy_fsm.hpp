@@ -25,8 +25,8 @@ inline constexpr base::Duration degraded_window = base::seconds(1);
 inline constexpr std::size_t degraded_samples_min = 5;
 // The maximum number of samples in one measurement window. Further samples are ignored.
 inline constexpr std::size_t degraded_samples_max = 256;
-// When io_uring is slow, the log tries blocking threads and measures their latency. It gives up and returns to io_uring
-// after this many writes that were too large, or overlapped with others, to be measured.
+// When io_uring is slow, the log tries writer threads and measures their latency. Large writes and overlapping writes
+// give no usable measurement. The log returns to io_uring once such writes outnumber the measured ones by this many.
 inline constexpr std::size_t trial_other_writes_max = 64;
 // While io_uring's median write latency is below this, the log never tries blocking threads instead, however fast the
 // disk was at startup.
@@ -70,8 +70,9 @@ class StrategyFsm {
   base::Duration limit_{0};
   base::Instant window_start_;
   std::vector<base::Duration> window_;
-  // While blocking threads are being tried, this counts how far the writes whose latency is unusable outnumber the
-  // measured ones.
+  // Counts up for each write whose latency cannot be measured, because the write is large or overlaps another. Counts
+  // down for each measured write. At `trial_other_writes_max`, the log stops trying writer threads and returns to
+  // io_uring.
   std::size_t other_writes_ = 0;
   base::Duration uring_p50_{0};
   base::Duration thread_p50_{0};

@@ -1,6 +1,6 @@
-// These functions report how much space a directory's volume has and how much of it must stay free. They also manage
-// the space that a member sets aside for its next starts. They query the kernel, keep no state, and may be called from
-// any thread.
+// These functions report how much space a directory's volume has and how much of it must stay free. They also manage a
+// few preallocated files, which a member deletes to make room when it starts on a full volume. They query the kernel,
+// keep no state, and may be called from any thread.
 #pragma once
 
 #include <algorithm>
@@ -33,10 +33,10 @@ struct VolumeSpace {
 // an error message, and has no full stop.
 [[nodiscard]] std::string next_step(int error, const std::string& path);
 
-// The number of starts on a full volume for which a member sets space aside, as one file each in the data directory's
-// `reserve` subdirectory. To start and serve reads, a member must write a little: its incarnation, the store's list of
-// tables, its term and its vote. Each start that finds the volume full deletes one file, and a start with enough space
-// recreates the files. Versions without this feature ignore the subdirectory.
+// How many times a member can start on a full volume. To start and serve reads, a member must write a little: its start
+// counter, RocksDB's list of files, its term and its vote. So it keeps this many preallocated files in the data
+// directory's `reserve` subdirectory. Each start that finds the volume full deletes one file, and a start with enough
+// space recreates the files. Versions without this feature ignore the subdirectory.
 inline constexpr std::uint32_t reserved_starts = 4;
 
 struct ReleasedSpace {
