@@ -7,8 +7,8 @@
 
 namespace whitewater::net {
 
-// The longest time that a member waits for a client to make any progress. With etcd, Linux closes such a connection
-// after about 15.5 minutes of retransmissions.
+// The longest time that a member waits for a client to make any progress. It is slightly longer than etcd waits: etcd
+// relies on Linux, which closes a connection after about 15.5 minutes of unanswered retransmissions.
 inline constexpr base::Duration client_patience = base::seconds(16 * 60);
 // The timeout for a new connection's first bytes, for its TLS handshake, and for the header of an HTTP/1.1 request.
 // etcd uses the same value.

@@ -7,15 +7,19 @@
 // only one thread at a time may use a given Part. Only creating the first Part of a connection and destroying the last
 // one take a lock.
 //
-// The list shows who gets more memory, by the fraction of the budget that is in use. A group is all connections with
-// the same certificate or, if they have none, the same address.
-// - Up to 3/4, every client may grow.
-// - From 13/16 on, a client with many connections loses its idle ones, and a client with many streams gets no new ones
-//   (service::ClientMeter).
-// - Up to 7/8, a small connection may grow, which is one that holds at most 1/64 of the budget.
-// - Up to 29/32, a small connection with few watches may grow if its group holds at most 1/8, not counting watches.
-// - Up to 15/16, a small connection may grow if its group holds at most 1/8.
-// - The rest is for unary requests, up to 1/64 per connection. One unary request per connection is always accepted.
+// A small connection is one that holds at most 1/64 of the budget. A client is all connections with the same
+// certificate or, if they have none, the same address. Who may grow depends on how full the budget is:
+// - Up to 3/4, every connection may grow.
+// - Up to 7/8, only small connections may grow.
+// - Up to 29/32, the client must also hold at most 1/8 of the budget. Its watches do not count toward that 1/8,
+//   unless a connection that already has many watches asks for more.
+// - Up to 15/16, the client must hold at most 1/8 of the budget including its watches.
+//
+// Unary requests may use the entire budget, up to 1/64 per connection. One unary request per connection is always
+// accepted.
+//
+// From 13/16 on, a client with many connections also loses its idle ones, and a client with many streams gets no new
+// ones (service::ClientMeter).
 #pragma once
 
 #include <array>
@@ -51,8 +55,9 @@ class ClientShare {
 
   class Part {
    public:
-    // Creates an empty memory reservation in `share`, which must outlive it. If `share` is null, nothing is counted and
-    // every size is accepted. Parts with the same `origin` object belong to the same connection.
+    // Creates an empty reservation in `share`, the memory budget for all clients, which must outlive the reservation.
+    // `origin` identifies the connection that the memory is charged to. If `share` is null, nothing is counted and
+    // every size is accepted.
     Part(ClientShare* share, const std::shared_ptr<const Origin>& origin, Use use);
     // Creates an empty memory reservation for the same connection as `sibling`.
     Part(const Part& sibling, Use use) : connection_(sibling.connection_), use_(use) {}
@@ -85,7 +90,8 @@ class ClientShare {
   [[nodiscard]] std::size_t held_bytes() const { return account_.held_bytes; }
   // Returns the current memory limit for all clients together. It changes with the free memory of the pool.
   [[nodiscard]] std::size_t bytes_max() const { return account_.bytes_max(); }
-  // Returns true if the budget is so full that clients that use much memory are refused, or soon will be.
+  // Returns true if more than two thirds of the memory budget for clients is in use. Clients that already hold much
+  // memory get no more, or soon will not.
   [[nodiscard]] bool is_crowded() const { return !is_below(held_bytes(), 2, 3); }
   // Returns true if there is enough free memory for connections to use larger buffers than they need, and to stay open
   // while idle.
@@ -93,9 +99,9 @@ class ClientShare {
   // Returns the total memory of the small connections, which are those that hold at most 1/64 of the budget each. It
   // iterates over all connections.
   [[nodiscard]] std::size_t modest_bytes() const;
-  // Marks the largest connections to be closed until the remaining ones fit into the available memory, and returns how
-  // many are marked. Connections may borrow memory that the store's key index does not use yet, so they can be over
-  // their limit after the index has grown.
+  // Marks the largest client connections to be closed until the remaining ones fit into the available memory, and
+  // returns how many are marked. This is needed because clients may use memory that the store's key index does not need
+  // yet. When the index grows, they must give that memory back.
   std::size_t dismiss_overdraft(base::Instant now);
   // Returns true if the clients' memory budget is so full that even a client that holds no memory yet may be refused a
   // connection.

@@ -60,8 +60,8 @@ void Mailbox::deliver() {
     const std::scoped_lock lock(mutex_);
     delivered_.swap(crossing_);
   }
-  // The sender's core wrote these objects last, so reading them causes cache misses. Prefetching all of them first lets
-  // the misses overlap.
+  // The sending thread wrote these objects last, on another CPU core, so reading them causes cache misses. Prefetching
+  // all of them first lets the misses overlap.
   for (const Message& message : delivered_) {
     const auto* subject = static_cast<const char*>(message.subject.get());
     for (std::size_t at = 0; at < subject_bytes; at += line_bytes) __builtin_prefetch(subject + at, 1);

@@ -1,7 +1,9 @@
-// MemoryPool is the spare memory that the memory budgets for clients ("shares") can borrow beyond their guaranteed
-// sizes. A share may borrow only a fraction of what the other shares leave. An overloaded share therefore never takes
-// everything, and free memory is still usable. The pool only keeps count and allocates nothing. All accounts must be
-// created before a second thread starts; after that, any thread may use the pool.
+// MemoryPool is spare memory that several memory budgets for clients have in common. Each budget has a guaranteed size,
+// and can borrow more from the pool. A budget may borrow only a fraction of the memory that the other budgets have not
+// borrowed. So an overloaded budget never takes everything.
+//
+// The pool only keeps count and allocates nothing. Each budget registers with it by creating an Account. All Accounts
+// must be created before a second thread starts; after that, any thread may use the pool.
 #pragma once
 
 #include <algorithm>
@@ -15,8 +17,8 @@ namespace whitewater::net {
 
 struct ShareTerms {
   std::size_t guaranteed_bytes = 0;
-  // The fraction, in eighths, that this memory budget may borrow from the shared MemoryPool. It applies to what the
-  // other budgets have left there.
+  // How much this memory budget may borrow beyond its guaranteed size. The unit is an eighth of the spare memory
+  // (MemoryPool) that no other budget has borrowed.
   std::size_t pool_eighths = 0;
   std::size_t bytes_max = std::numeric_limits<std::size_t>::max();
 
@@ -46,8 +48,9 @@ class MemoryPool {
     // Returns how much memory this budget may hold now. The limit falls when other budgets borrow from the shared pool,
     // so it can be lower than `held_bytes`.
     [[nodiscard]] std::size_t bytes_max() const { return terms_.limit(pool_ != nullptr ? pool_->left_for(this) : 0); }
-    // Returns by how much the account's borrowed memory exceeds the size of the entire pool. This happens when the pool
-    // shrinks after the memory was borrowed.
+    // Returns how many bytes this memory budget must give back. A budget may borrow spare memory beyond its guaranteed
+    // size, and the total amount of spare memory can shrink later. The result is the borrowed memory minus that total,
+    // or zero.
     [[nodiscard]] std::size_t overdraft_bytes() const {
       return pool_ != nullptr ? beyond(borrowed_bytes(), pool_->bytes_) : 0;
     }
@@ -64,8 +67,8 @@ class MemoryPool {
 
   explicit MemoryPool(std::size_t bytes) : bytes_(bytes) {}
 
-  // Sets the size of the pool. The pool includes the memory that the key index does not use yet, so it shrinks as the
-  // index grows.
+  // Sets the total amount of spare memory that the clients' memory budgets can borrow. It includes the memory that the
+  // store's key index does not use yet, so it shrinks as the index grows.
   void set_bytes(std::size_t bytes) { bytes_ = bytes; }
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
   [[nodiscard]] std::size_t lent_bytes() const { return lent_to_others_than(nullptr); }

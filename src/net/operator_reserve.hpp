@@ -1,12 +1,12 @@
 // OperatorReserve admits a few HTTP/2 connections beyond the client limits, so that an operator can still make recovery
 // calls (such as Compact or Defragment) on a member that accepts no more clients. A gRPC client sends no call before
 // the server has accepted its connection, so etcdctl at first looks like any other client. The server therefore accepts
-// a connection provisionally, and closes it if it makes any other call or stays idle. Such useless connections are
-// rate-limited for each remote address.
+// a connection provisionally, and closes it if it makes any other call or stays idle.
 //
-// A limit by address cannot work for local clients, because the operator and kube-apiserver share an address. Instead,
-// each useless local connection makes the next local connection fail. That is usually the same client's reconnect, so
-// the client backs off and leaves the extra slots free.
+// Ordinary clients must not keep these extra slots occupied. Remote clients are therefore rate-limited by address. That
+// cannot work for local clients, because the operator and kube-apiserver share an address. Instead, whenever the server
+// closes a provisional local connection, it refuses the next local one. That is usually the same client's reconnect,
+// and the refusal makes the client back off.
 //
 // The class does no I/O, and the caller passes in the time. Any thread may use it. Each admitted connection holds a
 // Place, which only one thread at a time may use.
@@ -77,7 +77,9 @@ class OperatorReserve {
   std::mutex mutex_;
   std::size_t places_ = 0;
   std::size_t remote_places_ = 0;
-  // The number of further local connections to refuse until `local_refusals_end_`.
+  // How many new connections from this machine to refuse before `local_refusals_end_`. It grows by one whenever a local
+  // connection is closed for idling or making an ordinary call in an operator's slot. Refusing that client's reconnect
+  // makes it back off.
   std::size_t local_refusals_ = 0;
   base::Instant local_refusals_end_;
   // Rate-limits the connections of remote clients, with one timestamp for each hash of an address. Each admitted

@@ -22,7 +22,8 @@ class Pacer {
     // `pacer` must outlive the signal.
     explicit Signal(Pacer& pacer, base::Flow flow = {});
     void notify();
-    // Waits until notify() has been called and the event loop has time left for this coroutine. The result must be
+    // Waits until notify() has been called, and then for this coroutine's turn. Each event loop iteration resumes
+    // notified coroutines for only a limited time, so the turn may come several iterations later. The result must be
     // awaited immediately.
     Awaitable<void> wait();
 

@@ -41,8 +41,8 @@ bool takes(const PortPolicy& policy, Handshake handshake) {
       return policy.audience != Audience::members && policy.transport != Transport::plain;
     case Handshake::of_member:
       if (policy.audience == Audience::clients || policy.audience == Audience::monitoring) return false;
-      // Accept a member's TLS even on an http:// peer address. Members that have credentials always use them, because
-      // their cluster may have started to require TLS.
+      // Accept a TLS connection from another member even on an http:// peer address. A member that has TLS credentials
+      // always dials with TLS, because its cluster may have started to require TLS.
       return policy.serves_peers || policy.transport != Transport::plain;
   }
   return false;

@@ -39,8 +39,8 @@ enum class Page : std::uint8_t {
   other,
   monitoring,
   version,
-  // The request asks only for this member's row of the member status table, and the cluster allows members to connect
-  // without TLS. Such a request needs no TLS either.
+  // A request for only this member's own status (`/whitewater/members?self=1`), in a cluster that does not require TLS
+  // between members. It is served without TLS, even on a port where clients need TLS.
   open_row,
   // A resource for other members: the member status table, or the request that allows or forbids plain text between
   // members.

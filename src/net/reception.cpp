@@ -185,7 +185,8 @@ Awaitable<std::optional<Reception::Head>> Reception::open(Stream* stream, std::o
     head = co_await with_timeout(read_client_hello(stream, std::move(*head)), options_.tls_timeout);
   }
   if (head && move_client_ && is_of_client(*head)) {
-    // Keep counting the connection while it moves to the other thread. take_over() decrements the counter.
+    // The connection moves to a thread that serves clients. Keep counting it among the connections whose protocol is
+    // still being detected, until take_over() runs on that thread and decrements the counter.
     ++counters_.silent_connections;
     move_client_({stream->socket().release(), std::move(head->bytes), policy});
     co_return std::nullopt;

@@ -16,7 +16,9 @@ class Revocations {
   // Loads the CRLs in `text` (PEM or DER) and verifies them against the CA certificates in `authorities` (PEM). Returns
   // an error message, or an empty string on success.
   [[nodiscard]] std::string load(const std::string& text, const std::string& authorities);
-  // Returns true if a certificate in this verified chain is revoked, or if a CA above the chain is.
+  // Returns true if a certificate in this verified chain is revoked. A verified chain ends at the first trusted CA,
+  // which may be an intermediate CA. So the issuers of that CA are checked too, if they are among the loaded CA
+  // certificates.
   [[nodiscard]] bool withdraws(const STACK_OF(X509) * chain) const;
 
  private:

@@ -16,9 +16,10 @@ namespace whitewater::net {
 // An entry in the list of established TLS connections. The entry removes itself from its list when it is destroyed.
 struct OpenTls : boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
   const SSL* connection = nullptr;
-  // `on_withdrawn` is called when the peer is no longer trusted, and `end` is called after a grace period to close the
-  // connection. Neither callback may destroy any connection.
-  std::function<void()> on_withdrawn;  // This callback may be empty.
+  // After the TLS files have changed, the peer's credentials may no longer be trusted. The optional `on_withdrawn` is
+  // then called as a warning, and `end` is called after a grace period to close the connection. Neither callback may
+  // destroy any connection.
+  std::function<void()> on_withdrawn;
   std::function<void()> end;
   bool is_withdrawn = false;
   int steps_withdrawn = 0;
@@ -37,8 +38,9 @@ class TlsReview {
   static constexpr std::size_t checks_per_step_max = 128;
 
   void on_replaced(SharedContext earlier) { earlier_.push_back(std::move(earlier)); }
-  // Verifies a batch of connections against `in_force`, the current context, and closes those whose grace period is
-  // over. Returns how many connections it newly found to be untrusted.
+  // Verifies some of the open TLS connections again, against `in_force`, the TLS context with the current certificates.
+  // A connection that is no longer trusted is closed `grace_steps` calls later. Returns how many connections this call
+  // found to be untrusted.
   std::size_t step(const SharedContext& in_force);
 
  private:

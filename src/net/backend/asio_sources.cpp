@@ -35,8 +35,9 @@ std::string_view whitewater::net::reactor_name() {
 #endif
 }
 
-// Creates a reactor whose io_uring has at most 1024 entries. Asio sets up the ring only for the first object that needs
-// it, so a timer is created while the limit is in effect.
+// Creates a reactor whose io_uring has at most 1024 entries. That cap (`ring_entries_max`) is set only while this
+// function runs, but Asio creates the ring on first use. So the function creates a dummy timer, which makes Asio create
+// the ring now.
 std::unique_ptr<whitewater::net::IoContext> whitewater::net::make_small_reactor() {
   struct SmallRings {
     SmallRings() { ring_entries_max = 1024; }

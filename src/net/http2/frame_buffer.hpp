@@ -16,8 +16,8 @@ class FrameBuffer {
  public:
   // Returns the allocator to pass to the nghttp2 session. The session must not outlive this object.
   [[nodiscard]] nghttp2_mem allocator();
-  // Records how much of nghttp2's buffer for outgoing frames `frame` has used. Call it with each result of
-  // nghttp2_session_mem_send().
+  // Call this with each outgoing frame that nghttp2_session_mem_send() returns. It records how far the frame extends
+  // into nghttp2's send buffer, and so which pages of that buffer are resident.
   void on_frame(const std::uint8_t* frame, std::size_t size);
   // Returns the buffer's pages to the operating system. Call it only after nghttp2_session_mem_send() has returned no
   // data, because only then does the buffer hold no frame.

@@ -54,8 +54,9 @@ enum class FrameType : std::uint8_t {
   snapshot_ack = 11,         // The acceptor acknowledges chunks.
   snapshot_end = 12,         // The dialler has sent the last chunk.
   snapshot_done = 13,        // The acceptor reports the outcome, and then closes the connection.
-  // A repair request or its response, sent on the discovery channel instead of `bootstrap`. A connection can carry any
-  // number of requests, each followed by its response.
+  // A request for data to repair a damaged log or store, or its response. It uses the same kind of connection as
+  // `bootstrap` frames (Channel::discovery). A connection can carry any number of requests, each followed by its
+  // response.
   repair = 14,
   // A compressed chunk of a snapshot. The dialler of a snapshot connection may send it instead of `snapshot_chunk`.
   snapshot_compressed_chunk = 15,

@@ -28,8 +28,8 @@ namespace whitewater::net {
 // require are listed in base/features.hpp and rpc/kinds.hpp.
 inline constexpr std::uint16_t protocol_version_min = 1;
 inline constexpr std::uint16_t protocol_version_max = 15;
-// From this protocol version on, heartbeats report which entries each member has acknowledged. The version also adds
-// the handshake refusals `undecided` and `copied`, for two processes that claim to be the same member.
+// From this protocol version on, heartbeats report which entries each member has acknowledged. A handshake can also be
+// refused because another process has the same member id (RefusalReason::undecided and RefusalReason::copied).
 inline constexpr std::uint16_t protocol_version_testimony = 2;
 // From this protocol version on, members can use TLS between each other.
 inline constexpr std::uint16_t protocol_version_tls = 3;
@@ -49,8 +49,8 @@ inline constexpr std::uint16_t protocol_version_pulses = 12;
 inline constexpr std::uint16_t protocol_version_entries_lost = 14;
 // From this protocol version on, a member also accepts compressed snapshot chunks.
 inline constexpr std::uint16_t protocol_version_compressed_chunks = 15;
-// The maximum length of the host:port that a peer advertises. The cluster configuration stores the address, so its
-// limit applies.
+// The maximum length of the host:port that a peer advertises. It equals the limit for an address in the cluster
+// configuration, where the address is stored.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;
 
@@ -67,7 +67,8 @@ enum class Channel : std::uint8_t {
 // trusts this information only if it arrives over TLS.
 struct Closure {
   bool is_closed = false;
-  // The log index up to which the sender's knowledge of `is_closed` is current, or zero if the sender does not know.
+  // The Raft log index as of which `is_closed` (whether members must use TLS between each other) is known to be
+  // current. It is zero if the member that sends this handshake does not know the setting.
   base::Index as_of{};
   bool operator==(const Closure&) const = default;
 };
@@ -81,7 +82,8 @@ struct Hello {
   base::NodeId sender;
   // The member that the dialler wants to reach, or zero for any member.
   base::NodeId receiver;
-  // How many times the sender has been started on its disk.
+  // The start counter of the dialling member. It is stored in the member's data directory and increases with every
+  // start.
   base::Incarnation incarnation;
   // The sender's name, such as its pod name. It is shown to operators and used by discovery's membership rules.
   std::string sender_name;
@@ -146,8 +148,8 @@ struct Refusal {
   // The cluster id of the member that refuses the peer connection.
   base::ClusterId cluster;
   base::NodeId node;
-  // For `stale_incarnation`, the dialler's newest known incarnation. For other reasons, the refusing member's own
-  // incarnation.
+  // For `stale_incarnation`, the highest start count (incarnation) that the refusing member has seen for the dialling
+  // member. For other reasons, the refusing member's own start count.
   base::Incarnation incarnation;
   // A sentence for the operator that explains the refusal and what to do about it.
   std::string text;

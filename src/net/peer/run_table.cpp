@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::size_t past_runs_max = 8;
 constexpr base::Duration step_max = base::seconds(1);
-// Data from a peer proves that it is alive only if it is spread over at least this time. After a partition heals, the
-// kernel delivers in one burst what an exited process had left unsent.
+// A peer process counts as alive only if data from it keeps arriving for at least this long. A single burst proves
+// nothing: after a partition heals, the kernel delivers the data that an exited process had left unsent.
 constexpr base::Duration late_frames_time = base::milliseconds(400);
 
 }  // namespace
@@ -73,10 +73,11 @@ RunVerdict RunTable::judge_known(Runs& runs, base::Instant now, const RunClaim& 
 }
 
 void RunTable::take_over(Runs& runs, base::Instant now, base::RunId run) {
-  // Remember the outgoing process only if it participated in the cluster, because a remembered process that redials
-  // late is told to exit. Two processes that start together with one member id could otherwise make each other exit.
-  // Also, a process that keeps restarting on a copied disk would push the real member out of `previous`, and so prevent
-  // its return.
+  // Record the replaced process in `previous` only if it participated in the cluster. There are two reasons:
+  // - A recorded process is told to exit if it redials after `run_return_time`. Two processes that start together
+  //   with the same member id could thus make each other exit.
+  // - Only the process in `previous` can get its member id back. A process that keeps restarting on a copied disk
+  //   must not push the real member out of that field.
   if (runs.takes_part) {
     if (!runs.previous.is_zero()) runs.past.push_back(runs.previous);
     if (runs.past.size() > past_runs_max) runs.past.erase(runs.past.begin());

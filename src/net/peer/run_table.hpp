@@ -17,7 +17,8 @@
 
 namespace whitewater::net {
 
-// The maximum number of members that a RunTable tracks. It is far more than a cluster has within a span of minutes.
+// The maximum number of members that a RunTable tracks. Beyond it, the member that has not dialled for the longest time
+// is forgotten. The limit is far above the size of any cluster.
 inline constexpr std::size_t run_senders_max = 1024;
 // When a second process claims a member's id, the first process must prove that it is alive by continuing to send data
 // for this long. The second one is then refused. Members send a ping every second.
@@ -32,8 +33,8 @@ struct RunClaim {
   base::NodeId member;
   base::RunId run;
   base::Incarnation incarnation;
-  // True if the process has finished its start-up checks with the other members and participates in the cluster. Only
-  // then is it remembered as the original if another process takes over its member id.
+  // True if the dialling process has finished its start-up checks and participates in the cluster. Only such a process
+  // can get its member id back by reconnecting, after a second process has connected with the same id.
   bool takes_part = true;
 };
 
@@ -62,33 +63,35 @@ class RunTable {
  private:
   struct Runs {
     base::RunId current;
-    // True if `current`, the process that now represents this member, has finished starting and participates in the
+    // True if the member's most recently accepted process (`current`) has finished starting and participates in the
     // cluster.
     bool takes_part = false;
-    // The member's start count (incarnation), as reported by the process that now represents it.
+    // The start count (incarnation) that the member's most recently accepted process has reported.
     base::Incarnation incarnation;
-    // The highest start count (incarnation) among the processes that represented this member before the current one.
+    // The highest start count (incarnation) that any earlier process of the member has reported.
     base::Incarnation earlier;
     base::RunId previous;
-    // The deadline by which `previous`, the process that last lost this member's id to another one, can reconnect and
-    // get the id back.
+    // When a new process connects with a member's id, the old process becomes `previous`. If the old process reconnects
+    // before this deadline, it is accepted as the member again.
     base::Instant previous_until;
     std::vector<base::RunId> past;
     base::RunId challenger;
     base::Instant challenged_at;
-    // The latest time at which data is known to have arrived from the process that now represents this member.
+    // The latest time at which data is known to have arrived from the member's accepted process (`current`).
     base::Instant heard;
-    // When this table last noticed new data from the process that now represents this member. It is measured on the
-    // table's own clock, which skips long pauses of the local process.
+    // When `heard` last advanced, that is, when new data from the member's accepted process was last noticed. It is
+    // measured with time(), which skips long pauses of the local process.
     base::Instant heard_at;
-    // The first time at which the process that represents this member sent data after another process (`challenger`)
-    // claimed the same member id.
+    // When a second process (`challenger`) claims the member's id, the accepted process must show that it is still
+    // alive. This is the arrival time of the first data that was noticed from the accepted process after that claim.
     std::optional<base::Instant> heard_again;
     std::uint64_t order = 0;
   };
-  // Returns the table's own clock, which advances by at most one second per call. Time during which this process was
-  // suspended thus does not count as silence of a peer. While two processes compete for a member id, the refused one
-  // keeps redialling, so the calls are frequent enough for the clock to keep pace.
+  // Returns a clock that follows `now`, but advances by at most one second per call. Time during which this process was
+  // suspended thus does not count as silence of a peer.
+  //
+  // The clock matters only while two processes compete for a member id. The refused process then keeps redialling, and
+  // each attempt calls this function, so the clock keeps pace.
   [[nodiscard]] base::Instant time(base::Instant now);
   [[nodiscard]] static RunVerdict judge_known(Runs& runs, base::Instant now, const RunClaim& claim,
                                               std::optional<base::Instant> heard);

@@ -45,7 +45,8 @@ base::Result<std::optional<base::Index>> SnapshotSendFsm::on_ack(const SnapshotA
 
 base::Result<std::optional<base::Index>> SnapshotSendFsm::on_done(const SnapshotDone& done) const {
   if (done.failure) return *done.failure;
-  // The receiver cannot have installed the snapshot before it has received and acknowledged all of it.
+  // The other member reports that it has installed the snapshot. That is a protocol error unless the whole snapshot has
+  // been sent and acknowledged.
   if (!is_installing()) return Errc::malformed;
   return std::optional(done.installed);
 }
