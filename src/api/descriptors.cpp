@@ -80,11 +80,13 @@ struct Described {
   std::unordered_map<std::string_view, const Method*> by_path;
 };
 
-// Parses the files in order. protoc writes each file after the files that it imports.
+// Parses the embedded descriptors of the API's .proto files. protoc puts each file after the files that it imports, so
+// one pass is enough.
 Described::Described() {
   for (const Descriptor& file : Descriptor(whitewater_proto_descriptors).list(1)) {
     files.push_back({file.name(), file.bytes, {}, {}});
-    // Do not parse protobuf's own file. Only clients that use gRPC reflection need it.
+    // Do not parse the imported google/protobuf/descriptor.proto. It is kept in `files` only for clients that use gRPC
+    // reflection.
     if (file.name().starts_with("google/")) continue;
     const std::string scope = std::string(file[file_package].bytes) + '.';
     for (const Descriptor& type : file.list(file_enums)) add_enum(scope, type);

@@ -49,8 +49,9 @@ class EncodedPairs {
   void append(std::string_view fields);
 
   [[nodiscard]] std::size_t size_bytes() const { return size_bytes_; }
-  // Reads the values that are still missing from the store, and returns the encoded range response. Returns nullopt if
-  // the store has been closed. If a record cannot be read, it throws base::FatalError and leaves this object unchanged.
+  // Fetches the key-value pairs that were added with add_unread() from the store, and returns the encoded range
+  // response. Returns nullopt if the store has been closed. If a record cannot be read, it throws base::FatalError and
+  // leaves this object unchanged.
   [[nodiscard]] std::optional<std::string> read() &&;
 
  private:

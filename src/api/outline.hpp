@@ -38,7 +38,8 @@ class Outline {
 
   [[nodiscard]] std::size_t size_bytes() const { return size_bytes_; }
   // Returns the next piece of the encoded response, or an empty view at the end. The piece is valid until the next
-  // call. It ends after a list item, or directly before or after a long key or value that was not copied (a Loan).
+  // call. A long key or value that was not copied is returned as a piece of its own. Apart from that, an element of a
+  // repeated field is never split across pieces.
   [[nodiscard]] std::string_view next();
 
  private:

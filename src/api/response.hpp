@@ -23,8 +23,8 @@ struct RangeStreamResponse {
   kv::RangeResponse part;
 };
 
-// Any response of the services. The bytes of Encoded and EncodedPairs do not include the response header. EncodedPairs
-// must be read from the store before the response is encoded.
+// The response to any method of etcd's API. Encoded and EncodedPairs hold protobuf bytes without the response header.
+// An EncodedPairs may still lack values, so call its read() before passing the response to an encoder.
 using Response = std::variant<Encoded, EncodedPairs, kv::RangeResponse, kv::PutResponse, kv::DeleteRangeResponse,
                               kv::TxnResponse, kv::CompactionResponse, RangeStreamResponse, WatchResponse>;
 

@@ -13,8 +13,8 @@ namespace whitewater::api {
 
 inline constexpr std::string_view restore_path = "/whitewater/restore";
 inline constexpr std::string_view changes_path = "/whitewater/changes";
-// A client posts this body instead of restored data to make the member stop waiting and start empty. Restored data
-// never begins with these bytes.
+// A member that was started with --await-restore waits for a client to POST restored data to restore_path. Posting this
+// body tells the member to stop waiting and to start with an empty store. Restored data never begins with these bytes.
 inline constexpr std::string_view start_empty_body = "start empty\n";
 
 struct RestoreState {

@@ -82,11 +82,11 @@ struct WatchResponse {
   // A long message reaches the codec as several consecutive WatchResponses (parts), which the client sees as one
   // message. The next three fields describe the split.
   bool is_continuation = false;  // Whether this part continues the events of the preceding part.
-  // If a long watch message is split into several WatchResponses, this is the protobuf size of the events in those that
-  // follow this one.
+  // A long watch message is split into several WatchResponses. This is the total protobuf size of the events in all
+  // later parts of the message.
   std::size_t later_bytes = 0;
-  // If a long watch message is split into several WatchResponses, this is the JSON size of the events in those that
-  // follow this one. It is set only in the first WatchResponse.
+  // A long watch message is split into several WatchResponses. In the first part, this is the total JSON size of the
+  // events in all later parts. The other parts do not set it.
   std::size_t later_json_bytes = 0;
 
   // Returns the pair that the event at this index replaced. Returns null if it replaced none, or if the client has not

@@ -30,9 +30,9 @@ bool ends_in_space(std::string_view text) {
   return last >= 0x80 && last <= 0x8a;
 }
 
-// Parses an integer that is written as a JSON string. Go's reader takes only the first token, so the number may be
-// followed by text that cannot continue a number, as in "5,". White space at either end of the string is still
-// rejected.
+// Parses an integer that is written as a JSON string, and accepts the same input as etcd. etcd's JSON parser reads only
+// the first token of the string, so the number may be followed by text that cannot continue a number, as in "5,". White
+// space at either end of the string is rejected.
 std::optional<std::int64_t> integer_of_string(std::string_view text) {
   const auto continues_a_number = [](char c) {
     return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-' || c == '+' ||
@@ -99,7 +99,7 @@ class Decoder {
   // The length prefix of a nested message, which is known only when that message ends. Inserting it at that moment
   // would move a deeply nested message once for each enclosing level, so all prefixes are inserted in one final pass.
   struct Length {
-    std::size_t at;  // The offset in `wire_` at which the prefix belongs.
+    std::size_t at;  // The offset in `wire_` at which the nested message's length prefix must be inserted.
     std::size_t size_bytes;
   };
 

@@ -1,6 +1,6 @@
 // JsonEventCache holds the JSON of recently sent watch events, so that an event with many watchers is encoded only
-// once. It does not keep the events alive, and does no I/O. Each encoding thread has its own cache, so the events need
-// no lock.
+// once. It does not keep the events alive, and does no I/O. It needs no lock, because each thread that encodes events
+// has its own cache.
 #pragma once
 
 #include <array>
@@ -26,17 +26,18 @@ class JsonEventCache {
   // Returns the descriptor of the repeated field `WatchResponse.events`. text_of() returns the JSON of one element of
   // that field.
   [[nodiscard]] const FieldType& field() const { return field_; }
-  // Returns the JSON of the event, which is valid until the next call. `previous` is the pair that the event replaced,
-  // or null.
+  // Returns the JSON of the watch event, which is valid until the next call. `previous` is the key-value pair that the
+  // event replaced, or null.
   [[nodiscard]] std::string_view text_of(const SharedEvent& event, const HeldEvent* previous);
   [[nodiscard]] std::size_t held_bytes() const { return held_bytes_; }
 
  private:
   struct Entry {
-    // The watch event whose JSON is cached. The cache is keyed by the event's address, which a new event may reuse. If
-    // this pointer has expired, the cached JSON therefore belongs to an earlier event.
+    // The watch event whose JSON is cached. The cache is keyed by the event's address, and a new event may get the
+    // address of one that was freed. This pointer has expired in that case, which shows that the cached JSON is stale.
     std::weak_ptr<const HeldEvent> event;
-    // The event's JSON without and with its previous pair. Each text is empty until it is first requested.
+    // The watch event's JSON in two variants: element 0 omits the field `prev_kv`, and element 1 includes it. Each is
+    // empty until it is first requested.
     std::array<std::string, 2> texts;
   };
 

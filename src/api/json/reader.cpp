@@ -336,7 +336,8 @@ bool JsonReader::read_boolean(bool& value) {
 
 bool JsonReader::take_null() {
   if (peek() != Kind::null) return false;
-  // If the literal is misspelt, the next call of next_member() notices the failure.
+  // If "null" is misspelt, this returns false and marks the reader as failed. The caller sees that failure in its next
+  // call of next_member().
   return read_literal("null");
 }
 
