@@ -29,8 +29,8 @@ struct BackupFile {
   [[nodiscard]] static std::optional<BackupFile> of_name(std::string_view name);
 };
 
-// Returns the name of the subfolder that keeps a history which the cluster has abandoned. `end` is where that history
-// ends.
+// If a cluster's revision goes backwards, as after its disks were replaced by older copies, its existing backup is
+// moved into a subfolder. Returns the name of that subfolder. `end` is the position at which the moved backup ends.
 [[nodiscard]] std::string aside_name(const Cursor& end);
 [[nodiscard]] bool is_aside_name(std::string_view name);
 
@@ -42,7 +42,8 @@ struct BackupFile {
 [[nodiscard]] std::optional<Time> parse_time(std::string_view text);
 
 struct Retention {
-  // A snapshot that was read back and found intact. It is kept, together with all later files.
+  // A full snapshot that was read back and found intact. Neither this snapshot nor any later backup file of its cluster
+  // is deleted as expired.
   BackupFile verified;
   base::ClusterId followed;  // The cluster that is currently being backed up.
   Time now;
@@ -70,8 +71,11 @@ class Catalog {
   [[nodiscard]] const BackupFile& last(base::ClusterId cluster) const;
 
   // Returns the backup files that are not needed to restore any moment within the period `retention.keep`, oldest
-  // first. If the folder also holds the backup of an earlier cluster, its last state is kept until the current cluster
-  // has reached a higher revision. The current cluster may have been started empty by mistake.
+  // first.
+  //
+  // The folder may also hold the backup of an earlier cluster. The earlier cluster's last state is kept until the
+  // current cluster has reached a higher revision. Until then, the current cluster may have been started empty by
+  // mistake, and the old data may still be needed.
   [[nodiscard]] std::vector<BackupFile> expired(const Retention& retention) const;
 
  private:

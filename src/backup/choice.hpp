@@ -33,8 +33,9 @@ struct Choice {
 [[nodiscard]] Choice choose_state(const InputFolder& folder, const Catalog& catalog, const Target& target,
                                   const Progress& progress);
 
-// Returns the reason why a restore of the newest state is ambiguous without --cluster, or an empty string if it is
-// unambiguous.
+// A backup folder may hold the backups of several clusters. Without --cluster, a restore picks the cluster that was
+// backed up last. Returns the reason why that choice may be wrong, for example that two clusters ran at the same time.
+// Returns an empty string if there is no such reason.
 [[nodiscard]] std::string doubt_about_newest(const Catalog& catalog);
 
 }  // namespace whitewater::backup

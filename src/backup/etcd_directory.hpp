@@ -19,8 +19,8 @@ class EtcdDirectory {
   explicit EtcdDirectory(const std::string& data_dir);
 
   [[nodiscard]] const SnapshotFile& database() const { return *database_; }
-  // Returns the initial members of a restored directory, each as NAME=URL as in etcd's --initial-cluster. The list is
-  // empty for the directory of a member that has run and was stopped.
+  // If `etcdutl snapshot restore` created this data directory, returns the members that were given in its
+  // --initial-cluster, each as NAME=URL. Returns an empty list if etcd has ever run on the directory.
   [[nodiscard]] const std::vector<std::string>& founders() const { return founders_; }
   // Returns whether the directory holds keys of etcd's v2 API. etcd stores those keys outside its database, so they are
   // not imported.

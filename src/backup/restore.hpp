@@ -7,13 +7,14 @@
 // The stream consists of frames, each with a u8 kind and a blob. One header frame (1) is followed by the chunks (2) and
 // by the total (3), which holds the u64 record count and the u32 checksum.
 //
-// The new store has applied entry 1, which represents the bootstrap of its cluster. It has no Raft configuration until
-// then, so the configuration field holds "restored " and a hash of the content, called the origin. Members bootstrap
-// together only if their origins are equal.
+// The new store has applied entry 1, which represents the bootstrap of its cluster. The store has no Raft configuration
+// before that bootstrap, so StoreMeta::configuration holds the text "restored " and a hash of the content instead. That
+// hash is called the origin. Members bootstrap together only if their origins are equal.
 //
-// By default, the restored cluster derives its first revision from the clock (revision_at_founding()). The field then
-// ends in " after REVISION", the revision that the result must exceed. An earlier version treats this suffix as part of
-// the origin, so it never bootstraps together with members that understand it.
+// By default, the restored cluster derives its first revision from the clock (revision_at_founding()). The text in
+// StoreMeta::configuration then ends in " after REVISION", and the revision from the clock is used only if it exceeds
+// REVISION. An earlier version of Whitewater treats this suffix as part of the origin, so it never bootstraps together
+// with members that understand the suffix.
 #pragma once
 
 #include <functional>
@@ -37,8 +38,9 @@ struct RestoreOptions {
   // The amount by which the revision is moved forward. All earlier revisions are then marked as compacted. Zero
   // preserves the revisions and the history.
   kv::Revision bump = 0;
-  // The newest revision that clients of the old cluster are known to have seen. The restore adds `bump` to the backup's
-  // revision as often as is needed to get well above this value.
+  // The newest revision that clients are known to have seen before the restore. It may be far above the revision that
+  // is being restored. The restore adds a multiple of `bump` that takes the new revision at least half a `bump` above
+  // this value.
   kv::Revision seen = 0;
   // Whether the restored cluster derives its first revision from the time at which it is bootstrapped
   // (revision_at_founding()). Adding `bump` to the backup's revision is then only a fallback for a wrong clock. With
@@ -63,10 +65,12 @@ struct RestoreSummary {
 // Returns the origin (the hash of the restored data) from the configuration field of a restored store that has not
 // bootstrapped its cluster yet. Returns an empty string for any other store.
 [[nodiscard]] std::string origin_of(std::string_view configuration);
-// Returns the revision at which a restored store continues if its cluster is bootstrapped at `founded_at`, in seconds
-// since 1970. The result grows faster with time than a cluster can write, so it exceeds every revision of the earlier
-// clusters. Returns nullopt if the store keeps its revision, either because the restore asked for that or because the
-// clock would give a revision that is not above the backup's.
+// Returns the first revision of a restored cluster that is bootstrapped at `founded_at`, in seconds since 1970. The
+// result grows by 100,000 per second, which is more than a cluster can write. It therefore exceeds every revision that
+// clients saw before the restore.
+//
+// Returns nullopt if the restored store keeps its revision. That is the case if the restore options asked for it, or if
+// the clock would give a revision that is not above the backup's.
 [[nodiscard]] std::optional<kv::Revision> revision_at_founding(std::string_view configuration,
                                                                std::uint32_t founded_at);
 
@@ -92,8 +96,8 @@ class Restore {
   Progress progress_;
   RestoreSummary summary_;
   kv::StoreMeta meta_;
-  // The revision under which the restored store files its leases, users, roles and quotas. Like keys, they are stored
-  // as records whose ids begin with a revision.
+  // The revision in the record ids of the restored leases, users, roles and quotas. The store keeps these as records,
+  // like keys, and every record id begins with a revision.
   kv::Revision tables_revision_ = 1;
   // The ids of the records that the compaction has made obsolete, in ascending order.
   std::vector<kv::RecordId> obsolete_;

@@ -10,7 +10,8 @@
 namespace whitewater::backup {
 namespace {
 
-// The limits on the work of one call, which keep it to about half a millisecond.
+// The limits on the data that one call of SnapshotExport::write_some() processes. They keep that call to about half a
+// millisecond.
 constexpr std::size_t slice_bytes = 256UL << 10;
 constexpr std::size_t slice_records = 1024;
 
@@ -125,8 +126,9 @@ bool SnapshotExport::write_keys() {
     throw kv::StoreDamage(sentence);
   });
   if (has_more) return false;
-  // If no record has the current revision, add an empty record with that revision. etcdutl takes the revision only from
-  // the last record, also when it bumps the revision, and it writes such an empty record itself in that case.
+  // etcdutl takes a snapshot's revision only from its last key record. So if no record has the store's current
+  // revision, append an empty record with that revision. `etcdutl snapshot restore --bump-revision` writes the same
+  // kind of record.
   if (meta_.current > pass_.last_change) pass_.writer.add(encode_revision({meta_.current, 0}), {});
   return true;
 }

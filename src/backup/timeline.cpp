@@ -15,9 +15,9 @@ class Timeline {
 
   void on_increment(const BackupFile& file, Time time, const Increment& increment) {
     for (; next_full_ < fulls_.size() && increment.to.covers(fulls_[next_full_].at); ++next_full_) {
-      // This batch of changes reaches the revision of the full snapshot `full`, so the backup received that revision
-      // twice. Use the snapshot's timestamp only if it is the earlier one, which it may not be, because a snapshot
-      // takes time to download.
+      // The next full snapshot and this batch of changes both contain the snapshot's revision, and each has its own
+      // timestamp. The earlier timestamp is when the backup first had that revision. It may be the batch's, because a
+      // snapshot takes time to download.
       const BackupFile& full = fulls_[next_full_];
       const bool is_bridged = continues(increment.from);
       const bool came_first = full.time <= time && (!last_ || last_->time <= full.time);

@@ -24,7 +24,7 @@ struct Moment {
   // `at`.
   std::optional<Time> next_time{};
   kv::Revision next_revision = 0;
-  // Whether the backup shows that the cluster was idle from this point until the backup's next timestamp, `next_time`.
+  // Whether the backup shows that the cluster made no changes between `time` and `next_time`.
   bool is_quiet = false;
   // An error message if the changes that follow the position `at` are missing from the backup or damaged. Empty
   // otherwise.
@@ -39,11 +39,12 @@ struct Moment {
 };
 
 struct Moments {
-  // The states that match the requested time, up to a small limit. The list is empty if the backup begins after that
-  // time.
+  // The positions in the cluster's history that its backup had reached at the requested wall-clock time. There are
+  // several only if the clock jumped backwards, and their number is capped. The list is empty if the backup begins
+  // after the requested time.
   std::vector<Moment> found;
-  // Whether the backup's clock jumped back from after the requested time to before it. The requested time then does not
-  // identify a single point in the backup.
+  // Whether the clock of the backup process jumped backwards across the requested time. That time then occurred more
+  // than once, so it does not identify a single point in the backup.
   bool is_ambiguous = false;
 };
 [[nodiscard]] Moments moments_at(const InputFolder& folder, const Catalog& catalog, base::ClusterId cluster, Time time,
