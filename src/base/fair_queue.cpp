@@ -48,9 +48,9 @@ FairQueue::Node* FairQueue::pick(Round& round) {
       return connection;
     }
     node.unlink();
-    // As in FQ-CoDel, a newly active ("sparse") connection or client is served first. When it runs empty, move it to
-    // the ordinary `busy` list instead of forgetting it. Otherwise it would count as new with each item, and could
-    // starve the others.
+    // As in FQ-CoDel, a connection that has just become active is in the `sparse` list and is served first. When it has
+    // no more queued items, move it to the `busy` list instead of forgetting it. Otherwise a connection that queues one
+    // item at a time would always count as newly active, and could starve the others. The same applies to clients.
     if (is_in_debt || (is_sparse && !round.busy.empty())) {
       round.busy.push_back(node);
     } else {

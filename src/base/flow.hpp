@@ -9,7 +9,9 @@ namespace whitewater::base {
 struct Flow {
   // Identifies the user or client certificate. If it is 0, the connection counts as a separate client.
   std::uint64_t client = 0;
-  std::uint64_t connection = 0;  // Identifies the connection. 0 stands for the member's own work or the operator's.
+  // Identifies the client connection. It is 0 for work that belongs to no client connection, such as the member's
+  // background tasks.
+  std::uint64_t connection = 0;
 
   [[nodiscard]] bool is_own() const { return connection == 0; }
   bool operator==(const Flow&) const = default;

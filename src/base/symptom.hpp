@@ -15,8 +15,9 @@ struct SymptomRow {
   Symptom symptom;
   std::string_view name;  // The symptom's name in metrics and JSON.
   std::string_view text;  // A description that is printed after the member's name to form a sentence.
-  // Whether the symptom is still reported for a while after it was last observed. The member's own clients may be the
-  // cause, so the symptom can vanish as soon as they are redirected, and would return with them.
+  // Whether a member keeps reporting this symptom of poor health for a while after it was last observed. A member with
+  // a symptom redirects its clients to other members. If the load from those clients was the cause, the symptom
+  // vanishes at once, and would return as soon as they did.
   bool lingers;
 };
 
