@@ -18,10 +18,14 @@ class CampaignFsm {
   CampaignFsm(const std::string& name, std::int64_t lease, std::string value);
 
   enum class Next : std::uint8_t {
-    ask,             // The caller must send `request`, which is safe to retry.
-    wait_for_rival,  // The caller must wait until the key `rival` is deleted in a revision after `revision`.
-    held,            // This client has held the lock since `revision`. `answer` contains its key.
-    lost,            // This client's key no longer exists, because its lease has ended.
+    ask,  // The caller must send `request`, which is safe to retry.
+    // Another client is ahead in the queue for the lock, and Step::rival is its key. The caller must wait until that
+    // key is deleted in a revision after Step::revision.
+    wait_for_rival,
+    // This client has held the lock since Step::revision. Step::answer contains the key that this client created for
+    // the lock.
+    held,
+    lost,  // This client's key no longer exists, because its lease has ended.
   };
   struct Step {
     Next next = Next::ask;

@@ -119,9 +119,9 @@ void CheckFsm::on_report(const repair::Report& report, Course& course, CheckedMe
     member.result = CheckResult::damaged;
     member.text = status::damage_text(report) + ". Next: " + status::damage_step(report);
   } else if (course.was_damaged && !course.was_mended) {
-    // The member reported damage earlier and now reports none, although it has repaired nothing. Either it has
-    // restarted, or its data differed from another member's and proved to be the correct copy. Both events interrupt
-    // the verification of its data, so there is no result.
+    // The member reported damage earlier and now reports none, although it has repaired nothing. It may have restarted,
+    // which clears its findings. Or its data differed from another member's, and the other member proved to be the
+    // damaged one. In both cases the check of its data was interrupted, so there is no result.
     member.result = CheckResult::unchecked;
     member.text = "reports no damage any more, and no repair: run the command again. It had found: " + course.damage;
   } else if (course.was_damaged) {

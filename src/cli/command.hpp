@@ -53,7 +53,8 @@ struct EtcdctlExit {
 // so they are thrown as exceptions, even by code that does no I/O.
 struct WrongLine {
   std::string problem;
-  // The exit code if the command uses etcdctl's exit codes. All other commands exit with CliExit::usage.
+  // The exit code for this invalid command line, if the command imitates etcdctl (Style::etcdctl). A command of any
+  // other style exits with CliExit::usage.
   int etcdctl_exit = EtcdctlExit::usage;
 };
 struct Failure {
@@ -115,8 +116,8 @@ using Commands = std::vector<Command>;
 
 struct DiscoverCommand;
 struct SecretOrder;
-// The functions that the process provides to the commands. The last four need a reactor (an event loop). main()
-// supplies them, so that the commands do not have to link one.
+// Callbacks that main() supplies to the CLI commands. The last four need the server's event loop. Passing them in keeps
+// the CLI library from depending on that code.
 struct Process {
   std::function<Environment()> environment = [] { return Environment(); };
   std::function<std::string()> data_dir{};

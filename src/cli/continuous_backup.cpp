@@ -83,8 +83,9 @@ void ContinuousBackup::resume() {
   if (need_ == Need::reopen) folder_.reopen();
   const Cursor end = folder_.recover();
   if (need_ == Need::reopen) keeper_.on_reopened(end);
-  // If the backup's files now end before `cursor_`, the position that this process had reached, then changes were lost
-  // and the backup must be verified again. A mere failed write loses nothing, so the backup then stays verified.
+  // `cursor_` is the position after the last change that this process has appended to the backup. If the files now end
+  // before it, changes were lost and the backup must be verified again. A failed append does not advance `cursor_`, so
+  // it does not count as a loss.
   if (!end.covers(cursor_)) keeper_.on_new_chain(end);
   cursor_ = end;
   up_to_date_at_.reset();
@@ -191,7 +192,8 @@ bool ContinuousBackup::turn() {
   const bool may_write = Clock::now() >= next_write_;
   if (need_ != Need::nothing && may_write) resume();
   if (need_ == Need::reopen) return false;
-  // Run the snapshot keeper before any write, and also while writes fail, because it frees space by deleting old files.
+  // `keeper_` takes full snapshots and deletes expired backup files. Run it before appending changes to the backup, and
+  // even while appends fail, because its deletions may free the disk space that they need.
   keeper_.tend(cursor_);
   if (need_ != Need::nothing) return false;
   look_at_folder();

@@ -62,8 +62,8 @@ DoctorReport report_of_silence(const base::HostPort& endpoint, const Silence& si
       {Severity::problem, "process", "no member answers: " + silence.problem,
        "does it run, and listen there? Its log ends with why it stopped: `kubectl logs POD --previous`, or "
        "`journalctl -u whitewater`; its exit code says the same (3 data directory, 4 damage, 7 address in use, 8 replaced or removed)"});
-  // Diagnose the environment only if it sets member options. On a workstation it sets none, and is unrelated to any
-  // member.
+  // Report on the local server options only if an options file, environment variable or flag sets some. Otherwise
+  // `doctor` probably runs on a workstation, whose settings say nothing about the member that does not answer.
   const bool is_of_a_member = std::any_of(loaded.sources.begin(), loaded.sources.end(),
                                           [](const auto& one) { return one.second >= options::OptionSource::file; });
   if (!is_of_a_member || !is_own(endpoint, loaded.options)) return report;

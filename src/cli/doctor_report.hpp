@@ -23,7 +23,8 @@ struct DoctorReport : status::Diagnosis {
 // Describes why an endpoint did not answer.
 struct Silence {
   std::string problem;
-  // Whether `problem` already includes advice. In that case the member itself may be healthy.
+  // Whether `problem` names a specific cause and its fix, as for a rejected TLS certificate. `doctor` then reports a
+  // connection problem, instead of suggesting that the member is down.
   bool is_explained = false;
 };
 

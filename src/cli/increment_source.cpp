@@ -9,9 +9,10 @@
 namespace whitewater::cli {
 namespace {
 
-// How many times each endpoint is asked for changes that one member no longer has, before the backup accepts that they
-// are lost. Another member may still have them, because a restart discards only that member's record of lease and auth
-// changes. One round is not enough, because an endpoint may be a load balancer.
+// When a member no longer has the changes that the backup requests, each endpoint is tried this many times before the
+// changes count as lost. A member forgets its recent lease and auth changes when it restarts, but other members may
+// still have them. One try per endpoint is not enough, because an endpoint may be a load balancer in front of several
+// members.
 constexpr std::size_t gap_rounds = 4;
 
 }  // namespace

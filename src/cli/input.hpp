@@ -7,8 +7,8 @@
 
 namespace whitewater::cli {
 
-// The limit for data from standard input. It is far above what the server accepts, because the server's error for an
-// oversized request is more informative.
+// The size limit for data from standard input. It is deliberately far above the server's default request limit. An
+// oversized value thus reaches the server, whose error message is more informative than a local one.
 inline constexpr std::size_t input_bytes_max = 16UL << 20;
 
 // Returns all of standard input, or nullopt if it cannot be read or exceeds input_bytes_max.

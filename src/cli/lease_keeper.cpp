@@ -44,8 +44,8 @@ void LeaseKeeper::run(const client::Target& target, std::int64_t lease, std::int
   auto end = client::Clock::now() + ttl;
   stop_.wait(interval);
   while (!stop_.is_wanted) {
-    // Take the time before sending. The server restarts the TTL later than this, so the lease lasts at least until
-    // `end`.
+    // Read the clock before sending the lease renewal. The server restarts the TTL only when the renewal arrives, so a
+    // renewed lease is sure to last until `asked + ttl`.
     const auto asked = client::Clock::now();
     etcdserverpb::LeaseKeepAliveResponse renewal;
     const bool is_renewed = renew_lease(target, lease, std::min(end, asked + interval), renewal).is_done();

@@ -149,8 +149,8 @@ int show_holders(const Line& line) {
       is_printed = is_printed && print(format_answer(line.output, holder, client::json_of(holder)));
     return is_printed;
   };
-  // Becomes true once the election's keys have been read successfully. A failed read is retried only after that,
-  // because an initial failure may mean that the endpoints are wrong.
+  // Whether the range read of the election's candidates has succeeded at least once. Until it has, a failed read ends
+  // the command, because the endpoints may be wrong. Later failures are retried.
   bool is_shown = false;
   while (!control.stop.is_wanted && is_printed) {
     const client::Outcome outcome = call(target, reading("/etcdserverpb.KV/Range"), request);

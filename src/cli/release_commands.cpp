@@ -112,11 +112,12 @@ int start_empty(const Line& line) {
   return start_empty_until_founded(line, target);
 }
 
-// Detects a restore command that has probably been run before. Returns the newest cluster in the backup folder if that
-// cluster was itself created by a restore, and `restore` asks for a state from before it or has --keep-revisions.
-//
-// A cluster that starts below the last revision of its predecessor was bootstrapped empty, not restored, and does not
-// count.
+// Detects a restore command that has probably been run before. A restore creates a new cluster, whose backup goes into
+// the same folder as the old cluster's. This function returns the id of the folder's newest cluster if both of these
+// hold:
+// 1. A restore created that cluster. One that starts below its predecessor's last revision was bootstrapped empty.
+// 2. `restore` selects a state from before that cluster began, or has --keep-revisions. Such flags were probably meant
+//    for the earlier restore.
 std::optional<base::ClusterId> restored_since(const Line& restore) {
   if (!std::filesystem::is_directory(restore.words[0])) return std::nullopt;
   const backup::Catalog catalog(backup::Directory(restore.words[0]).list());
@@ -131,8 +132,9 @@ std::optional<base::ClusterId> restored_since(const Line& restore) {
   return is_earlier || restore.is_on("--keep-revisions") ? std::optional(clusters.back()) : std::nullopt;
 }
 
-// The Helm chart's `restore.*` values stay set after a restore, and must not trigger a second one. Returns an error
-// message if they seem to be left over in this way, or an empty string if the restore may proceed.
+// Checks whether the Helm chart's `restore.*` values were set for an earlier restore and never removed. Such values
+// must not trigger a second restore. Returns an error message in that case, or an empty string if the restore may
+// proceed.
 std::string why_left_over(const Line& line, const Line& restore, const std::string& done) {
   if (!done.empty()) {
     return "the values restore.* have been set since an earlier restore (" + done +
@@ -165,7 +167,8 @@ int restore_once(const Line& line) {
     return code;
   }
   if (!done.empty()) return CliExit::ok;
-  // If the restore cannot be recorded, only warn. The members have their cluster, so the Kubernetes Job must not fail.
+  // Record in a ConfigMap that the restore is done. If that fails, only warn. The restore itself has succeeded or was
+  // not needed, so the Kubernetes Job must not fail.
   if (const auto problem = record_restore(line.words[0], asked)) {
     complain(CliExit::ok,
              "remove the values restore.* now: nothing keeps them from deciding a later restore, because " +

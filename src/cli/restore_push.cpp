@@ -20,7 +20,8 @@ constexpr std::size_t restore_piece_bytes = 512UL << 10;
 constexpr auto restore_state_limit = std::chrono::seconds(3);
 constexpr auto restore_piece_limit = std::chrono::seconds(60);
 constexpr auto restore_ask_interval = std::chrono::milliseconds(250);
-// How long to wait for a member after the last chunk was sent. The member reads its new store before it answers again.
+// How long to wait for a member to confirm a restore after all restored data has been sent to it. The member must first
+// load that data, and does not answer in the meantime.
 constexpr auto reopening_limit = std::chrono::minutes(5);
 
 // Sends `request` and returns the member's restore state, or an error message if the member does not answer. Throws
@@ -83,8 +84,8 @@ std::optional<std::string> find_member_with_cluster(const client::Target& client
       const auto* state = std::get_if<api::RestoreState>(&answer);
       if (state != nullptr && state->phase == RestorePhase::member) return describe(endpoint);
       if (state == nullptr) obstacle = std::get<std::string>(answer);
-      // Keep waiting for a member that does not await a restore. In Kubernetes, its pod may be about to be replaced by
-      // one that was started with --await-restore.
+      // This member was started without --await-restore, so it cannot accept restored data. Keep polling instead of
+      // failing, because Kubernetes may be about to replace its pod with one that has the flag.
       if (state != nullptr && state->phase == RestorePhase::not_waiting)
         obstacle = describe(endpoint) + " was not started with --await-restore";
     }

@@ -10,9 +10,9 @@ namespace whitewater::cli {
 
 [[nodiscard]] inline std::string restore_record_name(const std::string& owner) { return owner + "-done"; }
 
-// Marks a restore as done by creating the ConfigMap `<owner>-done`, unless it already exists. `restore` is the command
-// line to store in it. Kubernetes deletes it together with the existing ConfigMap `owner`. Returns an error message on
-// failure.
+// Marks a restore as done by creating the ConfigMap `<owner>-done`, unless it already exists. The new ConfigMap holds
+// `restore`, the command line of the restore. It is owned by the ConfigMap `owner`, so Kubernetes deletes the two
+// together. Returns an error message on failure.
 [[nodiscard]] std::optional<std::string> record_restore(const std::string& owner, const std::string& restore);
 
 }  // namespace whitewater::cli

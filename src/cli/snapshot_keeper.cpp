@@ -73,8 +73,9 @@ void SnapshotKeeper::finish_taking() {
     folder_.add_full(*taken.part, taken.full);
     log_backup(base::LogLevel::info,
                fmt::format("saved and verified {} ({})", taken.full.name(), describe_size(taken.part->size_bytes())));
-    // The backup contains every change from `unbroken_from_` on, so an older snapshot does not make it restorable. The
-    // snapshot can be too old if changes were lost during its download, or if it came from a member that lags behind.
+    // A restore needs a snapshot and all changes after it, but the backup has the changes only from `unbroken_from_`
+    // on. A snapshot from before that position leaves a gap, so another one is needed. This happens if changes were
+    // lost during the download, or if the snapshot came from a member that lags behind.
     if (!taken.full.at.covers(unbroken_from_)) {
       if (is_chain_same_) retry_at_ = Clock::now() + job_retry_pause;
       return;
@@ -123,9 +124,9 @@ void SnapshotKeeper::expire(const backup::Cursor& cursor) {
   if (is_pressed) may_make_room_ = false;
   if (!verified_) return;
   expire_at_ = Clock::now() + expiry_interval;
-  // A clock that jumps forward would make all snapshots look expired. So keep at least the number that is taken during
-  // the --keep period, regardless of their timestamps. If the volume is full, drop that minimum to one, so that the
-  // backup can continue.
+  // A clock that jumps forward would make all snapshots look expired. So always keep as many snapshots as the backup
+  // normally takes in one --keep period, regardless of their timestamps. If the volume is full, lower that minimum to
+  // one snapshot, so that the backup can continue.
   const auto fulls_min = is_pressed ? 1 : static_cast<std::size_t>(command_.keep / command_.full_every) + 1;
   const std::size_t deleted =
       folder_.delete_expired({*verified_, cursor.cluster, time_of_day(), command_.keep, fulls_min});

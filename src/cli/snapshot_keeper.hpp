@@ -25,7 +25,8 @@ class SnapshotKeeper {
   // cancelled through work_stop().
   SnapshotKeeper(const BackupCommand& command, backup::BackupFolder& folder) : command_(command), folder_(folder) {}
 
-  // Returns whether the folder has a verified full snapshot and all increments from there up to the backup's cursor.
+  // Returns whether the backup folder has a verified full snapshot, and every change from that snapshot up to the last
+  // one that was backed up.
   [[nodiscard]] bool is_restorable() const { return is_restorable_; }
   [[nodiscard]] bool is_busy() const { return taking_.valid() || verifying_.valid(); }
   // Returns whether deleting expired files may still free disk space. It is false once a cleanup after a failed write
@@ -62,8 +63,8 @@ class SnapshotKeeper {
   // The position in the cluster's history from which the backup contains every change, without a gap.
   backup::Cursor unbroken_from_;
   bool is_restorable_ = false;
-  // False if BackupFolder::reopen() was called during the current snapshot download or verification, whose result is
-  // then discarded.
+  // Whether the backup folder has stayed open since the current snapshot download or verification began. If the folder
+  // was reopened in the meantime, the result of that download or verification is discarded.
   bool is_folder_same_ = false;
   bool is_chain_same_ = false;
   bool is_short_of_room_ = false;

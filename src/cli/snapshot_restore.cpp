@@ -81,8 +81,9 @@ RestoreSource open_source(const BackupCommand& command, const backup::Progress& 
   return source;
 }
 
-// Returns true if the members are waiting for restored data. If one of them already belongs to a cluster, returns false
-// with --if-needed and throws without it.
+// Returns true if all members at the command's endpoints are waiting for restored data. If one of them already belongs
+// to a cluster, the function throws base::FatalError. With --if-needed, it prints a message and returns false instead
+// of throwing.
 bool do_members_need_data(const BackupCommand& command) {
   const auto member = find_member_with_cluster(command.client);
   if (!member) return true;

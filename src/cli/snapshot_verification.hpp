@@ -17,8 +17,9 @@ namespace whitewater::cli {
                                              const backup::Progress& progress);
 
 struct FolderVerdict {
-  // The newest intact snapshot of the cluster that is being backed up. The backup folder may also hold backups of
-  // earlier clusters. If the current cluster has no snapshots, this is a snapshot of the newest cluster that has some.
+  // The newest intact snapshot that the verification found, if any. It normally belongs to the cluster that is being
+  // backed up. If that cluster has no snapshot yet, it belongs to the most recent earlier cluster that has snapshots in
+  // the same backup folder.
   std::optional<backup::BackupFile> whole;
   bool leads_to_end = false;
   std::vector<std::string> problems;

@@ -106,9 +106,9 @@ std::string await_check(const Line& line, const client::Target& target, const st
   }
 }
 
-// Has the standby examine the source cluster that it replicates: whether the source's members agree with each other,
-// and whether the source accepts larger requests than the standby. Adds the findings to `all`. If this fails, it only
-// adds a note, because the main work of `standby verify`, comparing the keys, is already done.
+// Asks the standby to check the source cluster that it replicates, and adds the findings to `all`. The standby checks
+// whether the source's members agree with each other, and whether the source accepts larger requests than the standby
+// does. A failed check only adds a note, because `standby verify` has already done its main work of comparing the keys.
 void add_audit(const Line& line, const client::Target& target, status::ComparedPage& all) {
   const status::StandbyOrder order{.action = OrderAction::check,
                                    .ticket = new_ticket(),
@@ -149,8 +149,8 @@ int run_standby_verify(const Line& line) {
   return exit == CliExit::ok && (all.difference_count > 0 || !all.obstacles.empty()) ? CliExit::not_found : exit;
 }
 
-// Has the standby check that it can safely take over from its source cluster, for example that no clients still use the
-// source. Returns the response body, or throws Failure if a takeover is not safe.
+// Asks the standby to check that it can safely take over from its source cluster, for example that no clients still use
+// the source. Returns the response body, or throws Failure if a takeover is not safe.
 std::string pass_check(const Line& line, const client::Target& target, const status::StandbyOrder& order) {
   complain(CliExit::ok, "looking for clients that still use the source; this takes a few seconds");
   std::string body = await_check(line, target, order);

@@ -83,8 +83,8 @@ std::string prefix_tables(const status::Top::Keys& keys, std::size_t rows_max, W
                                  all.prefix.empty() ? "" : " below " + all.prefix, bytes_cell(all.alive.bytes),
                                  describe_bytes(all.stored_bytes));
   if (keys.window_ms == 0) text += "Growth and writes are not known so soon after a start or a compaction.\n";
-  // Each call lists the columns that may be dropped on a narrow terminal. The columns that a table is sorted by are
-  // kept.
+  // The third argument of prefix_table() lists the columns that may be dropped on a narrow terminal. It never includes
+  // a column by which that table is sorted.
   text += prefix_table(most_telling(keys.largest, rows_max), "LARGEST",
                        {"TRAFFIC/S", "TRIED/S", "READS/S", "WRITES/S", "NEW BYTES/S", "NEW KEYS/S", "BYTES", "KEYS"},
                        width);

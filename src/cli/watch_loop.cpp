@@ -25,8 +25,9 @@ struct Visit {
   WatchFsm::Next next = WatchFsm::Next::resume;
   bool has_answered = false;
   bool is_stopped = false;
-  // Whether the stream was closed in order to send a progress request, which needs a new HTTP request. The member has
-  // not failed, so the watch reconnects to it.
+  // Whether this client closed the watch stream in order to send a progress request. Over HTTP, nothing can be sent on
+  // a watch that is already running, so the watch must be opened again. The member has not failed, so the client
+  // reconnects to the same one.
   bool is_asked = false;
   std::string problem;
 };

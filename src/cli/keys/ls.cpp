@@ -93,8 +93,9 @@ void add_sizes(undo::Cluster& cluster, std::vector<Entry>& entries) {
       entry.bytes = top->keys->total.alive.bytes;
     }
   }
-  // The sizes were fetched by prefix, so the size of the key `app` still includes the key `app2` and the folder `app/`.
-  // Subtract such entries, which directly follow the key in the list.
+  // The byte size of each entry is so far the total of all keys that have its path as a prefix. For the key `app`, that
+  // wrongly includes the key `app2` and the folder `app/`. Subtract their sizes. `entries` is sorted, so they directly
+  // follow `app`.
   for (auto key = entries.rbegin(); key != entries.rend(); ++key) {
     for (auto next = key.base(); !key->is_folder && next != entries.end() && next->path.starts_with(key->path);
          ++next) {

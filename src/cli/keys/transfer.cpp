@@ -80,7 +80,8 @@ int import_keys(const Line& line) {
   undo::Pairs pairs = read_imported(path, console);
   undo::Coverage coverage(selection);
   const std::size_t unselected = std::erase_if(pairs, [&](const auto& pair) { return !coverage.see(pair.first); });
-  // A file without any selected key is refused, because --delete-missing would then delete the whole selection.
+  // Refuse the import if no key in the file matches the key patterns on the command line. With --delete-missing, such
+  // an import would delete every matching key from the cluster.
   if (pairs.empty()) throw undo::Refusal(path + " holds no selected key. A prefix ends with /, or needs --prefix");
   undo::Cluster cluster(connect(line), pairs.begin()->first, console.observer());
   const auto present = cluster.state_at(0);

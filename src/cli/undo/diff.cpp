@@ -18,7 +18,7 @@ using undo::Difference;
 using undo::Side;
 
 // `whitewater diff` holds at most about this many bytes of old and new values in memory. It prints a larger diff in
-// several batches, and reads a backup that it compares once for each batch.
+// several batches. If the values come from a backup, each batch reads that backup again.
 constexpr std::size_t page_text_bytes = 64UL << 20;
 
 bool is_of_texts(const Difference& one) {
@@ -119,8 +119,9 @@ class DiffReport {
   std::array<std::uint64_t, undo::kind_count> counts_{};
 };
 
-// Returns the later of the two states to compare. Without --until (`point`), this is the current state of the live
-// cluster, even if the backup is from another cluster. If the cluster is unreachable, it is the end of the backup.
+// Returns the newer side of `whitewater diff`, which is the keys as of --until (`point`). Without --until, it is the
+// live cluster's current state, even if --from names the backup of a different cluster. If the live cluster is
+// unreachable, it is the last state in that backup.
 undo::Past state_until(const UndoSession& session, const std::optional<undo::Point>& point) {
   undo::Cluster* cluster = session.cluster();
   if (point || cluster == nullptr) return session.sources().state_at(point.value_or(undo::EndOfBackup{}));
@@ -146,7 +147,7 @@ int show_diff(const Line& line) {
     const auto note_text = [](const Difference&, Side& side, std::string_view value) {
       side.is_text = base::is_text(value);
     };
-    // This is true if both states come from the cluster, or both come from the backup.
+    // This is true if `since` and `until` were both read from the live cluster, or both from a backup.
     const bool is_one_source = (since.lineage == undo::Lineage::same) == (until.lineage == undo::Lineage::same);
     found =
         compare({*since.state, *until.state, is_one_source ? undo::Lineage::same : undo::Lineage::unknown, note_text},

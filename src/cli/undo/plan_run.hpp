@@ -23,8 +23,8 @@ class PlanRun {
   PlanRun(const Line& line, Console& console);
   ~PlanRun();
 
-  // Starts the draft file of the plan (step 1), and returns the function that saves a value in it. Calling this again
-  // discards the previous draft.
+  // Creates the temporary file that holds the old and new value of each key that `undo` or `import` intends to write.
+  // Returns a function that saves one value in that file. Calling begin_draft() again discards the previous file.
   [[nodiscard]] undo::SaveValue begin_draft();
 
   struct Heading {

@@ -117,8 +117,9 @@ undo::Selection read_selection(const Line& line, Unselected unselected) {
   for (const std::string& word : line.value("--exclude").list)
     selection.excluded.push_back(read_pattern(line, "--exclude", word));
   if (line.has("--namespace")) selection.included.push_back(read_namespace(line));
-  // --exclude takes only one value, so `/app/ --exclude /app/a/ /app/b/` includes /app/b/, although the user probably
-  // meant to exclude it. In commands that write, reject an argument that the first argument already covers.
+  // --exclude takes only one value. In `/app/ --exclude /app/a/ /app/b/`, the user probably meant to exclude /app/b/,
+  // but it is parsed as another prefix to include. Including it is pointless, because /app/ already covers it. Commands
+  // that write reject such a redundant argument as a likely mistake.
   for (std::size_t i = 1; i < line.words.size() && !selection.excluded.empty() && line.values.contains("--yes"); ++i) {
     if (line.words[i].find('*') == std::string::npos && selection.included.front().matches(line.words[i]))
       throw WrongLine{quote(line.words[i]) + " is selected twice. To leave it out, write --exclude before it"};

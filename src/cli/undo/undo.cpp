@@ -48,9 +48,9 @@ std::string remark_on_changes(const Line& line, const undo::Sources& sources, kv
   std::string text;
   if (plan.steps.empty() && may_be_late)
     text = "  If the point's own revision was the mistake: " + revert_command(line, {point - 1, point}) + "\n";
-  // Suggest a command that restores the values that the keys had when they were deleted, unless the keys are a
-  // Kubernetes namespace (--namespace). Its objects may have been marked as terminating by then, so Kubernetes would
-  // delete them again.
+  // Suggest a command that restores each deleted key to the last value that it had. Do not suggest it with --namespace.
+  // Kubernetes may mark a namespace's objects as terminating before it deletes them, and would delete them again if
+  // they were restored with that mark.
   if (!lost.empty() && !line.has("--namespace"))
     text += "  To get them as they were deleted, run instead: " + revert_command(line, deletes) + "\n";
   if (span.until < sources.last_revision() || (!gaps.empty() && gaps.back().until > point))
@@ -125,9 +125,9 @@ int undo_revisions(const Line& line, Console& console, PlanRun& run) {
     });
     if (!gaps.empty()) throw undo::Refusal(fmt::format("no source holds revision {}. Use --to", gaps.front().until));
     if (cluster.has_guessed_an_end()) throw undo::Refusal("without gRPC, this user may have missed changes. Use --to");
-    // A key pattern from the command line is reported as a likely typo if it matches nothing. Matching no change in the
-    // reverted revisions is not enough for that, so also try the keys that exist now and those that existed before
-    // these revisions.
+    // A key pattern from the command line is reported as a likely typo if it matches no key at all. So far, the
+    // patterns were tried only on the keys that changed in the --revision range. Also try them on the keys that exist
+    // now, and on those that existed before that range.
     const auto present = cluster.state_at(0);
     for (const undo::State* state : {present.get(), before.state.get()}) {
       if (!coverage.unmatched().empty())
