@@ -51,9 +51,9 @@ HttpAnswer ask_endpoint(const Endpoint& endpoint, const Request& request, Clock:
   }
   HttpAnswer answer = call_as_user(endpoint, request, deadline);
   const auto* reply = std::get_if<HttpReply>(&answer);
-  // The member has rejected the request because it has no credentials, or has returned 503 because it has not caught up
-  // and cannot check permissions yet. Try its Unix socket, which serves local status requests without a login while
-  // logins are impossible.
+  // Fall back to the member's Unix socket in two cases: the request was rejected as unauthenticated, or the member
+  // returned 503 because it has not caught up enough to check permissions. While a member cannot process logins, that
+  // socket serves status requests without one.
   if (reply == nullptr || (!is_anonymous(*reply) && reply->status != 503)) return answer;
   auto beside = ask_without_login(endpoint, request.path_beside, deadline);
   return beside && is_success(*beside) ? std::move(*beside) : std::move(answer);
@@ -119,8 +119,8 @@ Outcome call_beside(const Target& target, const Request& request, Clock::time_po
     auto answer = http_call_beside(base::NodeId(member.id), as_user, deadline);
     const auto* failure = std::get_if<HttpProblem>(&answer);
     const bool is_elsewhere = failure != nullptr && !failure->may_have_arrived;
-    // The Unix socket has no TLS, so a caller that authenticates with a certificate or the members' secret is anonymous
-    // there.
+    // The member's Unix socket has no TLS, so credentials that are presented in the TLS handshake do not work there. A
+    // caller that relies on a certificate or on --peer-secret-file is rejected as anonymous.
     const bool lacks_user = failure == nullptr && is_anonymous(std::get<HttpReply>(answer));
     if (!is_elsewhere && !lacks_user) return judge(member.name, request, std::move(answer));
     if (lacks_user && target.endpoints.front().tls) {

@@ -20,8 +20,8 @@ struct Request {
   std::string body{};  // The body to POST. If it is empty, the request is a GET.
   bool is_write = false;
   std::string token{};  // The auth token from a login, if any.
-  // The path at which the member's local Unix socket serves the same response without authentication, or empty if there
-  // is none. The client uses it when the member cannot process logins, for example because it has no leader.
+  // An alternative to `path` that the member serves on its local Unix socket without authentication, or empty if there
+  // is none. The client falls back to it when the member cannot process logins, for example because it has no leader.
   std::string path_beside{};
   std::size_t answer_bytes_max = client::answer_bytes_max;
 };

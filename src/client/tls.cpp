@@ -237,7 +237,9 @@ TlsSession::TlsSession(int fd, const Endpoint& endpoint, net::SharedContext cont
   SSL_set_app_data(ssl_.get(), &notes_);
   SSL_set_connect_state(ssl_.get());
   SSL_set_mode(ssl_.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-  if (endpoint.member) return;  // The context for member credentials already has the remaining settings.
+  // With the credentials of a cluster member, member_context() has already set up ALPN, the client certificate and
+  // verification.
+  if (endpoint.member) return;
   SSL_set_cert_cb(ssl_.get(), Callbacks::on_certificate_wanted, &notes_);
   const std::string_view protocol = endpoint.speaks_grpc ? http_2 : http_1_1;
   const auto* protocols = reinterpret_cast<const unsigned char*>(protocol.data());
