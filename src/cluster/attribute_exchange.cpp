@@ -96,8 +96,8 @@ std::string AttributeExchange::message() const {
 
 net::Awaitable<std::string> AttributeExchange::answer(rpc::Request request) {
   const auto told = decode_attributes(request.bytes);
-  // Accept the request from any peer that has had a link to this member. The configuration cannot be used for this
-  // check, because on a new member it does not list the other members yet.
+  // Accept member names and URLs from any peer that has had a link to this member. Do not require the peer to be in the
+  // Raft configuration, because a new member's configuration does not list the other members yet.
   if (!told || peers_.last_version_of(request.from) == 0) co_return std::string();
   co_await merge_durably(*told);
   co_return message();
@@ -107,9 +107,9 @@ net::Awaitable<void> AttributeExchange::publish(MemberAttributes row) {
   publishing_[row.id] = net::now() + publishing_time;
   std::vector<MemberAttributes> rows{std::move(row)};
   co_await merge_durably(std::move(rows));
-  // settle() waits until the peers have received the published name and URLs, but skips peers marked `is_silent` after
-  // a failed request. That is usual while a peer starts. Clear the mark, so that such a peer gets one more attempt
-  // before MemberAdd or MemberUpdate returns.
+  // MemberAdd and MemberUpdate should return only after the peers know the member's new name and URLs. settle() waits
+  // for that, but skips any peer whose last exchange failed, as is usual while a peer starts. Clear those failures, so
+  // that each peer gets one more attempt.
   for (auto& [id, partner] : partners_) partner.is_silent = false;
   co_await settle();
 }

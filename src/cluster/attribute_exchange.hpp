@@ -44,7 +44,9 @@ class AttributeExchange {
   // member. Members to which the last such request failed are ignored.
   [[nodiscard]] bool is_settled() const;
   [[nodiscard]] const AttributeTable& table() const { return table_; }
-  // Returns the attributes file as this process last wrote it, or an empty list if there is no such write.
+  // Returns the name and content of the file in which this member stores the members' names and URLs, so that the scrub
+  // can verify it. The list has that one element, or is empty unless this process's latest write of the file has
+  // succeeded.
   [[nodiscard]] std::vector<runtime::SmallFile> files() const;
 
  private:

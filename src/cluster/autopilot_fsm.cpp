@@ -16,11 +16,11 @@ using core::Departure;
 using core::Member;
 using core::MemberChange;
 
-// A learner that replaces a voter only has to keep up for the stabilization time divided by this number. A shorter time
-// is enough, because a replacement does not change the number of voters.
+// A learner must normally keep up with the leader for AutopilotOptions::stabilization before it is promoted. If it
+// replaces a voter, that time is divided by this number. Such a promotion is less risky, because it does not increase
+// the size of the quorum.
 constexpr int replacement_share = 5;
-// The maximum number of nodes whose incarnations are remembered. Each call of decide() drops the nodes that are not
-// members.
+// The size limit of AutopilotFsm::newest_runs_, which holds the latest known restart count (incarnation) of each peer.
 constexpr std::size_t runs_max = 4 * core::configuration_members_max;
 
 std::uint64_t seconds_of(base::Duration duration) { return static_cast<std::uint64_t>(duration / base::seconds(1)); }
@@ -157,15 +157,15 @@ std::vector<base::NodeId> AutopilotFsm::leaving_voters(const Configuration& conf
   return leaving;
 }
 
-// Returns the old member that the new member `of` replaces, provided that the old member has stopped. Returns null
-// otherwise.
+// Returns the stopped member that the new member `of` replaces, or null if there is none. There are two cases:
 //
-// A member with the same pod name or address counts as stopped if it has been silent for replace_after, or has
-// announced its shutdown with GOODBYE. The announcement is enough, because a pod starts only after its predecessor has
-// exited. Replacing it too early would be harmless, because the new member catches up before it gets the vote.
+// 1. The old member has the same pod name or address as `of`. It counts as stopped once it has been silent for
+//    replace_after, or has announced its shutdown. The announcement is enough, because a pod starts only after its
+//    predecessor has exited. An early replacement would be harmless, because `of` catches up before it becomes a voter.
 //
-// A member with the same name and a different address counts too, as after a machine was replaced. That member must be
-// silent, because after a GOODBYE it may only be restarting.
+// 2. The old member has a different address but the same member name, as after a machine was replaced. It counts as
+//    stopped only once it has been silent for replace_after. An announced shutdown is not enough here, because the old
+//    member may only be restarting.
 const Member* AutopilotFsm::gone_holder(base::Instant now, const core::Node& node, const Member& of) const {
   const std::string slot = place_of(of);
   for (const auto* list : {&node.configuration().voters, &node.configuration().learners}) {
@@ -237,9 +237,9 @@ AutopilotFsm::Decision AutopilotFsm::step_aside(const core::Node& node) const {
   const Configuration& configuration = node.configuration();
   std::vector<base::NodeId> leaving = leaving_voters(configuration);
   if (leaving.size() < 2 || configuration.voters.size() < options_.voters_min + 2) return std::nullopt;
-  // Choose the two voters to demote. Prefer those that have been silent for longest, because the others may still be
-  // running or be back already. If the leader is stopping too, it comes last, because it still has to commit the
-  // demotion of the others.
+  // Voters are demoted in pairs, so choose two of the voters that have announced their shutdown. Prefer the two that
+  // have been silent for longest, because a voter that was heard from recently may still be running. If this leader is
+  // stopping too, it sorts last, because it still has to commit the demotion.
   const auto order = [&](base::NodeId id) {
     const auto progress = node.progress().find(id);
     const bool is_self = progress == node.progress().end();
@@ -258,9 +258,9 @@ AutopilotFsm::Decision AutopilotFsm::step_aside(const core::Node& node) const {
                   names + " are away at the same time: they keep their copies and vote again when they are back");
 }
 
-// Proposes to replace a member by its successor, a learner with the same name and a new disk. The learner has to catch
-// up first, so that the cluster never lacks a voter. If the old member has sent GOODBYE, the learner takes over as soon
-// as it has caught up.
+// Proposes to replace a stopped member with the learner that has started under its name with a new disk. The learner
+// must first catch up with the leader, so that the cluster never lacks a voter. It must also stay caught up for a short
+// time, unless the old member has announced its shutdown.
 AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node& node) const {
   const Configuration& configuration = node.configuration();
   for (const Member& learner : configuration.learners) {
@@ -292,9 +292,11 @@ AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node
   return std::nullopt;
 }
 
-// Proposes to update a member's address in the Raft configuration to the address at which it now runs. Peers look for
-// the member there after a restart, and a new member at that address is treated as its replacement. For that reason, a
-// learner is never moved to another member's pod name or address: it would be mistaken for that member's replacement.
+// Proposes to update a member's address in the Raft configuration to the address at which it now runs. Peers dial the
+// configured address after a restart, and a new member at that address counts as this member's replacement.
+//
+// A learner's address is not updated if the new address, or the pod name in it, belongs to another member. The learner
+// would then be mistaken for that other member's replacement.
 AutopilotFsm::Decision AutopilotFsm::readdress(const core::Node& node) const {
   if (!directory_.address_of) return std::nullopt;
   const Configuration& configuration = node.configuration();
@@ -314,9 +316,9 @@ AutopilotFsm::Decision AutopilotFsm::readdress(const core::Node& node) const {
   return std::nullopt;
 }
 
-// Proposes to swap the roles of a stopped voter and a learner, if members have no stable addresses. In that setup,
-// nothing shows whether the voter will return. It stays in the cluster as a learner, so nothing is lost if it does
-// return.
+// Proposes to demote a stopped voter and promote a learner in its place. This applies only if members have no stable
+// addresses (`is_anonymous`). The leader then cannot tell from an address whether the voter is restarting or has been
+// replaced. It therefore keeps the voter as a learner, which can simply continue if it returns.
 AutopilotFsm::Decision AutopilotFsm::take_over(base::Instant now, const core::Node& node) const {
   const Member* heir = options_.is_anonymous && !options_.is_manual ? find_heir(node, now) : nullptr;
   if (heir == nullptr) return std::nullopt;
@@ -487,9 +489,9 @@ AutopilotFsm::Decision AutopilotFsm::join(base::Instant now, const core::Node& n
   return std::nullopt;
 }
 
-// A learner stops expecting a promotion once it has kept up with the leader for twice the stabilization time. To keep
-// the number of voters odd, learners are promoted in pairs, so it could otherwise wait forever for a second learner
-// that is down.
+// Learners are promoted in pairs, to keep the number of voters odd. A learner could thus wait forever for a second
+// learner that is down. To prevent that, it stops expecting a promotion once it has kept up with the leader for twice
+// `options_.stabilization`.
 bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configuration, base::Duration in_step) const {
   const Member* self = configuration.find(id);
   if (self == nullptr || !configuration.is_learner(id) || in_step >= 2 * options_.stabilization) return false;
@@ -532,8 +534,9 @@ bool AutopilotFsm::may_leave(base::Instant now, base::NodeId leaver, const core:
   }
   if (!node.configuration().is_voter(leaver)) return true;
   if (step_aside(node)) return false;
-  // Record a member that has to keep running in `held_back_`, so that is_needed() counts it as available. Otherwise two
-  // members that want to stop at once would each wait for the other, although one of them can stop.
+  // If the cluster still needs `leaver`, add it to `held_back_`. is_needed() counts a stopping member towards the
+  // majority only if it is in that set. Without the set, two members that stop at once would each assume that the other
+  // is gone, and both would be told to wait, although one of them can stop.
   if (is_needed(now, leaver, node)) {
     held_back_.insert(leaver);
     return false;

@@ -38,9 +38,9 @@ struct AutopilotOptions {
   // If true, the operator decides which members exist and which of them vote. The autopilot still replaces members that
   // have lost their disks.
   bool is_manual = false;
-  // True if members have no stable addresses, as when they share one DNS name. The leader then cannot tell whether a
-  // new member is the replacement of a silent voter. So it does not wait for such a voter, but swaps its role with that
-  // of a learner.
+  // True if members have no stable addresses, as when they all share one DNS name. The leader normally waits for an
+  // unreachable voter to return, or for a replacement to appear at the voter's address. Without stable addresses it
+  // cannot recognize a replacement, so it demotes the voter and promotes a learner instead.
   bool is_anonymous = false;
 };
 
@@ -52,8 +52,8 @@ struct MemberDirectory {
   std::function<std::string(const core::Member&)> address_of;
 };
 
-// A function that maps a member's address to the identifier that a replacement of that member would have too. This is
-// the pod name if the address contains one, and otherwise the address itself.
+// A function that extracts the pod name from a member's address, or returns the address itself if it contains no pod
+// name. A new member with the same result as an existing member is treated as its replacement.
 using SlotOf = std::function<std::string(const std::string& address)>;
 
 // A process that wants to be added to this cluster. It reports this cluster's id, but holds none of its log entries
@@ -145,9 +145,9 @@ class AutopilotFsm {
   // Returns true if the autopilot is allowed to remove `member` for being silent, regardless of how long it has been
   // silent.
   [[nodiscard]] bool may_give_up(const core::Node& node, const core::Member& member) const;
-  // Returns a learner that can be promoted in place of an unreachable voter, or null if there is none. The learner must
-  // have kept up with the leader for long enough. It must not share a name or address with a voter, because it is then
-  // meant to replace that voter.
+  // Returns a spare learner that can be promoted in place of any unreachable voter, or null if there is none. The
+  // learner must have kept up with the leader for long enough. A learner that has the name or address of a voter is not
+  // spare, because it is reserved to replace that particular voter.
   [[nodiscard]] const core::Member* find_heir(const core::Node& node, base::Instant now) const;
   [[nodiscard]] Decision remove_dead(base::Instant now, const core::Node& node) const;
   [[nodiscard]] Decision join(base::Instant now, const core::Node& node);
@@ -158,7 +158,8 @@ class AutopilotFsm {
   std::map<base::NodeId, Joiner> joiners_;
   std::map<base::NodeId, core::Departure> departures_;
   std::map<base::NodeId, base::Incarnation> newest_runs_;  // The highest incarnation that was heard from each member.
-  // The members in `departures_` that have asked this leader whether they may stop, and have to keep running for now.
+  // The members that are shutting down, but that this leader has told to keep running because the cluster cannot serve
+  // without them yet.
   std::set<base::NodeId> held_back_;
   std::optional<std::set<std::string>> wanted_;
   std::map<base::NodeId, base::Instant> in_step_since_;

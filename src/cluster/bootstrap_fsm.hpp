@@ -38,8 +38,8 @@ class BootstrapFsm {
   // already accepted a peer's proposal of the initial members.
   bool on_expect_stated(base::Instant now, std::uint32_t expect) { return founding_.on_expect_stated(now, expect); }
   // Reports the StatefulSet's replica count, and returns true if that changes the number of initial members. The count
-  // is used if the options specify no number, or a smaller one. The cluster may have grown to that size, and a few
-  // empty pods must not bootstrap a second cluster beside it.
+  // is used if the options specify no number, or a smaller one. An existing cluster may have grown to the replica
+  // count. With a smaller number, a few pods with empty disks could bootstrap a second cluster beside it.
   bool on_replicas(base::Instant now, discovery::Replicas replicas) { return founding_.on_replicas(now, replicas); }
   // Sets the number of initial members after the options were reloaded, and returns true if the number in effect
   // changes immediately. If this member has already accepted a peer's proposal of the initial members, the new number
@@ -56,9 +56,9 @@ class BootstrapFsm {
   // Updates this member's view of its running cluster. This may move next_tick() to an earlier time.
   void on_cluster_view(founding::ClusterView view);
   // Reports that a member of `cluster_id` tried to open a Raft connection to this member and was refused. That proves
-  // that a cluster exists, so this member must not bootstrap another one. The block ends once that cluster has made no
-  // contact for a while, and every known peer has answered that it belongs to no cluster. `advertise` is the peer's
-  // advertised address, and may be empty.
+  // that a cluster exists, so this member must not bootstrap another one. It may bootstrap again once that cluster has
+  // made no contact for a while, and every known peer has answered that it belongs to no cluster. `advertise` is the
+  // connecting peer's advertised address, and may be empty.
   void on_member_heard(base::Instant now, base::ClusterId cluster_id, const std::string& name,
                        const std::string& advertise);
 
@@ -79,8 +79,8 @@ class BootstrapFsm {
  private:
   void note_seen(const founding::PeerInfo& info);
   void on_hello(base::Instant now, const founding::PeerInfo& sender);
-  // Creates `roll_call_` once this member belongs to a cluster. That state machine keeps polling the discovered peers,
-  // to find new members and to detect a second cluster.
+  // Creates the RollCallFsm once this member belongs to a cluster. The RollCallFsm keeps polling the peers that
+  // discovery lists, to find new members and to detect a second cluster.
   void maybe_call_roll(base::Instant now);
 
   founding::PeerBook book_;

@@ -40,15 +40,16 @@ class ClosureFsm {
   // Returns what this member reports to its peers about whether the cluster is closed to plain text, and as of which
   // log index.
   [[nodiscard]] net::Closure closure() const;
-  // Returns the state that the owner must store on disk. It changes only when the cluster is closed to plain text or
-  // reopened.
+  // Returns the state that the caller must store on disk, which records whether the cluster requires TLS between
+  // members. It changes only when that requirement is turned on or off.
   [[nodiscard]] const runtime::ClosureNote& note() const { return note_; }
 
  private:
   runtime::ClosureNote note_;
   base::Index applied_;
-  // The highest log index as of which a peer has reported that the cluster forbids plain-text connections. It is kept
-  // only in memory, because it grows with nearly every handshake, and storing it would cause a disk write each time.
+  // Peers report in their handshake whether the cluster requires TLS between members, together with the log index at
+  // which that was true. This is the highest index of any report that TLS is required. It is kept only in memory,
+  // because storing it would cause a disk write for nearly every handshake.
   base::Index told_closed_at_;
   bool is_known_open_;
 };

@@ -44,8 +44,8 @@ net::Awaitable<LeaseAnswer> FeatureGate::enable(base::Feature feature, std::size
 net::Awaitable<std::optional<api::Status>> FeatureGate::require(base::Feature feature, std::size_t request_bytes) {
   if (feature == base::Feature::large_entries) {
     // Once large log entries are enabled, the cluster cannot be rolled back to an earlier version. So enable them only
-    // if the operator has raised max_request_bytes. Otherwise a request of ordinary size could enable them, because its
-    // log entry can be larger than the request itself.
+    // if the operator has raised max_request_bytes. This check is needed even for a request within the default limit,
+    // because a log entry can be larger than the request that it comes from.
     const bool is_allowed = options_.max_request_bytes > options::ordinary_request_bytes_max;
     if (!is_allowed || request_bytes > options_.max_request_bytes)
       co_return api::to_status(api::Error::request_too_large);
@@ -56,9 +56,9 @@ net::Awaitable<std::optional<api::Status>> FeatureGate::require(base::Feature fe
   } else if (is_in_use(feature)) {
     co_return std::nullopt;
   }
-  // Leases are enabled by the first client request that needs them. That request may reach a member that has not
-  // connected to all other members yet, and so does not know their versions. Therefore the leader decides whether to
-  // enable leases.
+  // A feature may be enabled only if the versions of all members support it. For leases, that check is triggered by the
+  // first client request that needs a lease. The request may reach a member that has not connected to all others yet,
+  // and so does not know their versions. The member therefore asks the leader to do the check and enable leases.
   const bool asks_leader = row_of(feature).level == kv::level_leases;
   const base::Duration limit = base::milliseconds(options_.request_timeout_ms);
   const LeaseAnswer answer =

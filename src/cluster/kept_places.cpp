@@ -17,8 +17,8 @@ net::Awaitable<void> KeptPlaces::run() {
   }
 }
 
-// Sends `joiner` the node id that `member add` has reserved for its address. A failure is not retried here, because the
-// process repeats its request to join.
+// Sends the joining process `joiner` the node id that `member add` has reserved for its address. A failure is not
+// retried here. The joining process keeps asking the leader to add it, and each request leads to another attempt.
 net::Awaitable<void> KeptPlaces::assign(core::Member joiner) {
   const auto place = attributes_.place_kept_at(joiner.name, replica_.node());
   if (!place) co_return;

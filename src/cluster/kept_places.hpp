@@ -23,8 +23,8 @@ class KeptPlaces {
   // Queues the assignment of a reserved node id to `joiner`. Call it when a process with an empty log asks to join from
   // an address that `member add` has registered.
   void offer(const core::Member& joiner);
-  // Sends each process that was passed to offer() the node id that `member add` has reserved for its address. Runs
-  // until the coroutine is cancelled.
+  // Handles the joining processes that offer() has queued, until the coroutine is cancelled. Each process is sent the
+  // node id that `member add` has reserved for its address.
   net::Awaitable<void> run();
 
  private:

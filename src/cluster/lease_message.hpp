@@ -18,7 +18,8 @@ enum class LeaseStep : std::uint8_t {
 
 struct LeaseQuestion {
   LeaseStep step = LeaseStep::enable;
-  std::int64_t lease = 0;  // The id of the lease, if `step` is `remaining`.
+  // The id of the lease whose remaining TTL is requested. It is used only with LeaseStep::remaining.
+  std::int64_t lease = 0;
   bool operator==(const LeaseQuestion&) const = default;
 };
 

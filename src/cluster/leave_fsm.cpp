@@ -9,10 +9,12 @@ namespace whitewater::cluster {
 using base::Errc;
 
 namespace {
-// A member that is being removed redirects its clients until no request has arrived for calm_drain_delays times the
-// option drain_delay_ms. It waits at most drain_delays_max times that option, or less if `member remove` has a short
-// timeout. A normal shutdown is quicker, but here a Kubernetes service keeps sending clients until the readiness probe
-// has failed several times.
+// A member that is being removed first reports that it is not ready, and waits for its clients to move to other
+// members. It waits until no request has arrived for calm_drain_delays times the option drain_delay_ms. The whole wait
+// is limited to drain_delays_max times that option, or less if `member remove` has a short timeout.
+//
+// This is longer than in a normal shutdown, because the pod is not being deleted. Kubernetes keeps sending clients to
+// it until its readiness probe has failed several times.
 constexpr int calm_drain_delays = 3;
 constexpr int drain_delays_max = 10;
 }  // namespace
@@ -60,8 +62,8 @@ LeaveStep LeaveFsm::after(LeaveStep done, base::Instant now) const {
       if (is_refused_ || now >= give_up_ + last_news_time) return LeaveStep::give_up;
       return LeaveStep::hand_over;
     default:
-      // Transfer the leadership again after `finish`, because this member may have been elected while it answered its
-      // last clients.
+      // This member has just answered its last client requests (LeaveStep::finish). It may have been elected leader
+      // during that time, so transfer the leadership once more before requesting the removal.
       return LeaveStep::hand_over;
   }
 }

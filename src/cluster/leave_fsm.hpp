@@ -21,28 +21,30 @@ enum class LeaveStep : std::uint8_t {
   turn_away,
   hand_over,  // Transfer the leadership, if this member is the leader.
   check,      // Ask the leader whether it would still accept the removal of this member.
-  // Serve clients again, because the leader would refuse to remove this member from the cluster. No step follows.
+  // Abandon the removal and serve clients again, because the leader would refuse to remove this member from the
+  // cluster. This is a final state of LeaveFsm.
   stay,
   finish,  // Stop accepting connections, and answer the requests that are in progress.
   remove,  // Ask the leader to remove this member.
-  // This member has been removed from the cluster and has answered every client request. No step follows.
+  // This member has been removed from the cluster and has answered every client request. This is a final state of
+  // LeaveFsm.
   end,
-  give_up,  // No leader has removed this member in time. This is a final step.
+  give_up,  // No leader has removed this member from the cluster in time. This is a final state of LeaveFsm.
 };
 
 struct LeaveAction {
   LeaveStep step = LeaveStep::turn_away;
   // The time allotted to the action in `step`, which is at least 1 ms.
   base::Duration limit{0};
-  // The maximum total duration of LeaveStep::turn_away, which redirects clients to other members. That step continues
-  // beyond `limit` while client requests keep arriving.
+  // The upper bound on the duration of LeaveStep::turn_away, in which a leaving member redirects its clients to other
+  // members. That step ends sooner if no client request arrives for the period LeaveAction::limit.
   base::Duration longest{0};
 };
 
 class LeaveFsm {
  public:
-  // `limit` is the timeout of the remove command, and covers all steps up to the removal. `drain_delay` is the time
-  // that it takes until clients stop arriving.
+  // `limit` is the timeout of `member remove`, and covers all steps up to the removal. `drain_delay` is the time that
+  // load balancers need to stop sending clients to this member once it reports that it is not ready.
   LeaveFsm(base::Instant now, base::Duration limit, base::Duration drain_delay);
 
   // Returns the step to carry out now. Call it again when that step is complete.
@@ -70,8 +72,9 @@ class LeaveFsm {
 // version that does not know the request.
 [[nodiscard]] bool is_unheard(boost::system::error_code refusal);
 
-// How long a leaving member keeps asking the leader to remove it after the timeout of `member remove` has expired. By
-// then the member has stopped accepting client connections.
+// The grace period after the timeout of `member remove`, during which the leaving member still retries its request to
+// be removed. The member has already stopped serving clients at that point, so completing the removal is better than
+// giving up.
 inline constexpr base::Duration last_news_time = base::seconds(5);
 
 }  // namespace whitewater::cluster

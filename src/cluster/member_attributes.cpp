@@ -33,9 +33,9 @@ bool AttributeTable::merge_one(const MemberAttributes& told) {
     return true;
   }
   const MemberAttributes before = *row;  // NOLINT(performance-unnecessary-copy-initialization): the row changes below
-  // A peer may know a newer version of this member's own name and URLs, published by a run that this member does not
-  // remember. That happens if it was restarted from an older copy of its disk. The current values must win, so they get
-  // a higher incarnation than the peer's version.
+  // If this member was restarted from an older copy of its disk, its restart count (incarnation) has gone backwards. A
+  // peer may then hold outdated values of this member's name and URLs that look newer than the current ones. Give the
+  // current values a higher incarnation than the peer's, so that they win.
   const bool is_of_forgotten_run =
       told.id == self_ && is_newer(told, before) &&
       (told.incarnation != before.incarnation || told.edit == 0 || told.client_urls != before.client_urls);
@@ -52,8 +52,8 @@ bool AttributeTable::merge_one(const MemberAttributes& told) {
 bool AttributeTable::merge(const std::vector<MemberAttributes>& told, const core::Configuration& configuration) {
   bool has_changed = false;
   for (const MemberAttributes& row : told) has_changed = merge_one(row) || has_changed;
-  // Drop the rows of non-members only when the table is full. A member that is catching up passes through old
-  // configurations, which may lack current members.
+  // Drop the names and URLs of nodes outside `configuration` only when there are more than attributes_max entries. Such
+  // a node may well be a current member, because a member that is catching up passes through old configurations.
   while (rows_.size() > attributes_max) {
     const auto oldest = std::ranges::find_if(
         rows_, [&](const MemberAttributes& row) { return row.id != self_ && !configuration.contains(row.id); });

@@ -23,17 +23,18 @@ PeerAction MembershipFsm::on_peer_seen(base::Instant now, const core::Node& node
   autopilot_.on_heard(peer.node_id, peer.incarnation);
   removal_.on_told(now, node, {peer.node_id, peer.name, peer.commit, peer.members});
   if (node.configuration().contains(peer.node_id)) return PeerAction::note_address;
-  // A peer whose commit index is zero is waiting to be added. A peer with a higher commit index is a former member and
-  // must not be added again. Its own RemovalFsm detects that it was removed.
+  // This peer has the cluster's id but is not in the configuration. If its commit index is zero, it is new and waits to
+  // be added. Otherwise it has received log entries, which only members do, so it is a former member and must not be
+  // added again. The peer detects its removal by itself (RemovalFsm).
   if (!peer.commit.is_zero() || !may_join(peer, protocol_needed)) return PeerAction::none;
   return on_joiner(now, node, {peer.node_id, peer.advertise});
 }
 
 PeerAction MembershipFsm::on_joiner(base::Instant now, const core::Node& node, const core::Member& joiner) {
   const auto protocol = joiner_protocols_.find(joiner.id);
-  // If `member add` has reserved a node id for the joining process, the id can be sent only if the process's protocol
-  // version supports that. If the version is not known yet, wait for the process's next HELLO, which comes every
-  // second.
+  // `member add` may have reserved a node id for the joining process. The leader can send that id to the process only
+  // if the process's protocol version has the rpc::assign request. If the version is not known yet, do nothing, because
+  // the process asks to join again every second.
   const bool is_met = protocol != joiner_protocols_.end();
   const bool may_take_id = !is_met || protocol->second >= rpc::assign.protocol;
   if (may_take_id && attributes_.place_kept_at(joiner.name, node)) {
@@ -60,9 +61,9 @@ bool MembershipFsm::may_join(const founding::PeerInfo& peer, std::uint16_t proto
 void MembershipFsm::on_departures(base::Instant now, const core::Node& node,
                                   const std::vector<core::Departure>& departures) {
   for (const core::Departure& departure : departures) {
-    // Ignore a report that this member itself is stopping, which peers may still relay from before its restart. Such a
-    // report is discarded only when the restarted member connects. A member never connects to itself, so it would count
-    // itself as stopping forever.
+    // Peers may still relay a shutdown announcement that this member made before its restart. Ignore it. A member
+    // forgets another member's announcement when that member reconnects. This member never connects to itself, so it
+    // would consider itself to be stopping forever.
     if (departure.node != node.id()) autopilot_.on_departure(departure);
   }
   note_leaving(now);

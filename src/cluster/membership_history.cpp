@@ -100,7 +100,8 @@ std::optional<std::uint32_t> MembershipHistory::lowest_ordinal(std::string_view 
     if (ordinal && discovery::stem_of(name) == stem) lowest = std::min(lowest.value_or(*ordinal), *ordinal);
   };
   for (const MembershipEvent& event : events_) consider(event.name);
-  // A member has no event if it was already in the cluster when this history began, and has not changed since.
+  // Also consider the current members. `events_` holds only the recorded membership changes, so it may not mention a
+  // member that joined long ago.
   for (const core::Member& member : last_.members()) consider(member.name);
   return lowest;
 }

@@ -19,11 +19,12 @@ void RemovalFsm::on_base(const core::Node& node, const core::Configuration& conf
 }
 
 // Checks whether an applied configuration entry removes this member. That is conclusive only for a leader that has
-// removed itself. A removed follower is never sent the entry that removes it, so a follower that applies such an entry
+// removed itself. A removed follower is never sent the entry that removes it. So a follower that applies such an entry
 // has been added again since, and is replaying the log.
 //
-// The former leader is recognized by two facts: it has voted for itself, and its latest configuration does not contain
-// it. The absence of a leader would prove nothing, because a follower can also fetch entries from other followers.
+// A leader steps down once its removal is committed, so its role does not identify it here. Its stored vote does,
+// because every leader has voted for itself. In addition, its latest configuration must not contain it. The absence of
+// a leader would prove nothing, because a follower can also fetch entries from other followers.
 void RemovalFsm::on_applied(const core::Node& node, const core::Configuration& configuration) {
   const bool is_member = configuration.contains(node.id());
   const bool is_removed = was_member_ && !is_member && !configuration.is_joint();
@@ -43,10 +44,10 @@ void RemovalFsm::on_look(base::Instant now, const core::Node& node) {
   }
 }
 
-// Checks whether the configuration that a peer reports in its HELLO shows that this member has been removed. It does if
-// it lacks this member and is not outdated, which means that the peer's commit index has reached this member's latest
-// configuration entry. That entry need not be known to be committed, because a restarted member learns the commit index
-// only from a leader.
+// Concludes that this member has been removed if a peer reports an up-to-date committed configuration that does not
+// contain it. The report is up to date if the peer's commit index has reached the latest configuration entry in this
+// member's log. This member need not know that entry to be committed, because after a restart it learns the commit
+// index only from a leader.
 void RemovalFsm::on_told(base::Instant now, const core::Node& node, const CommittedMembers& told) {
   if (told.members.empty() || told.commit < node.configuration_index()) return;
   const bool names_self = std::any_of(told.members.begin(), told.members.end(),

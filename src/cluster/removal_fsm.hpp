@@ -45,7 +45,8 @@ class RemovalFsm {
   bool was_member_ = false;  // True if the last applied configuration contained this member.
   std::optional<base::Instant> looked_at_;
   std::optional<base::Instant> without_leader_since_;
-  // The members that have reported a configuration without this member since `without_leader_since_`.
+  // The peers that have reported a Raft configuration in which this member is missing. The set is cleared whenever
+  // `without_leader_since_` gets a new time.
   std::set<base::NodeId> strangers_;
 };
 

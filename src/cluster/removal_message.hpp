@@ -14,7 +14,8 @@
 namespace whitewater::cluster {
 
 enum class RemovalStep : std::uint8_t {
-  check = 1,  // Asks the leader whether it would accept the removal. This changes nothing.
+  // Asks the leader whether it would agree to remove the member Removal::node from the cluster. This changes nothing.
+  check = 1,
   // Tells the member that is being removed to finish its clients' requests within `limit`, and then to request its
   // removal.
   leave = 2,
@@ -24,7 +25,8 @@ enum class RemovalStep : std::uint8_t {
 struct Removal {
   RemovalStep step = RemovalStep::check;
   base::NodeId node;  // The member that is being removed.
-  // The time limit for the removal. It is sent in whole milliseconds and is at most removal_limit_max.
+  // The time limit for removing the member `node` from the cluster. It is sent in whole milliseconds and is at most
+  // removal_limit_max.
   base::Duration limit{0};
   bool operator==(const Removal&) const = default;
 };

@@ -15,8 +15,9 @@ using founding::PeerInfo;
 
 namespace {
 
-// The interval between HELLO requests while this member is not in the configuration, a member is silent, there is no
-// leader, or a second cluster answers.
+// The interval at which this member polls its peers with HELLO requests while something is wrong. It applies while this
+// member is not in the Raft configuration, another member is unreachable, there is no leader, or some peers belong to a
+// different cluster.
 constexpr base::Duration ask_interval = base::seconds(1);
 // The interval between HELLO requests in a healthy cluster. It needs no jitter, because only a few messages are sent.
 constexpr base::Duration ask_interval_calm = base::seconds(10);
@@ -178,9 +179,9 @@ bool RollCallFsm::is_of_this_service(const PeerInfo& info) const {
   if (!address || info.token != self_.token) return false;
   if (const auto known = book_.discovered.find(*address); known != book_.discovered.end())
     return known->second.is_current;
-  // A member that was restored alone may be configured with a static peer list that contains only itself. Still
-  // recognize a peer whose Raft configuration contains this member's address. That is reliable, because the addresses
-  // in a static list are chosen by an operator and are not reused like pod addresses.
+  // A member that was restored alone may have a static peer list that contains only itself. Treat the peer as part of
+  // the same service anyway if the peer's Raft configuration contains this member's address. That is reliable, because
+  // an operator chooses the addresses in a static list, so they are not reused like pod addresses.
   if (book_.is_list && options_.is_restored && is_only_member() &&
       std::ranges::find(info.members, self_.advertise, &core::Member::name) != info.members.end()) {
     return true;
@@ -207,16 +208,19 @@ void RollCallFsm::note_other_cluster(base::Instant now, const PeerInfo& info) {
   if (other.who.empty()) other.who = info.name + " at " + info.advertise;
   other.heard_at = now;
   if (other.addresses.size() < core::configuration_members_max) other.addresses.insert(info.advertise);
-  // Count the other cluster as a competitor only if this peer reports its members. A peer that reports none has learned
-  // the cluster's id but was never added, and all actual members may have disappeared since.
+  // The peer belongs to a different cluster, which may be serving the same clients as this member's cluster. Assume
+  // that only if the peer reports a Raft configuration. A peer without one has adopted that cluster's id but was never
+  // added, so its cluster may no longer exist.
   if (!info.members.empty() && is_of_this_service(info)) {
     other.rival_at = now;
     merge(other.facts, info.cluster);
     other.facts.is_lone = founding::facts_of(info).is_lone;
-    // Whether a cluster has a leader helps to decide which of two clusters keeps serving clients. That decision must
-    // not flip during an election, so remember for both clusters that they have had a leader. After a restart, this
-    // member infers that its own cluster had one if the other cluster has a single member and reports that it has
-    // yielded (`is_outranked`).
+    // If two clusters run behind one service, only one keeps serving clients, and having a leader counts in a cluster's
+    // favour. That choice must not flip during an election, so remember for each cluster that it has had a leader.
+    //
+    // This member forgets that about its own cluster when it restarts. It recovers the fact from the peer: if the peer
+    // is a single-member cluster that has stopped serving (`is_outranked`), this member's cluster is assumed to have
+    // had a leader.
     other.facts.has_leader = other.facts.has_leader || info.cluster.has_leader;
     other.has_led_beside = other.has_led_beside || (other.facts.is_lone && info.cluster.is_outranked);
   }
@@ -250,8 +254,8 @@ void RollCallFsm::judge_other_clusters(base::Instant now) {
   }
   Contender own{self_.cluster_id, own_facts()};
   const bool has_leader = own.facts.has_leader || (told_leader_at_ && now - *told_leader_at_ <= 2 * ask_interval);
-  // Several other clusters may be running under this member's service. Find the one with the strongest claim to keep
-  // serving clients, to compare it with this member's cluster below.
+  // If several clusters run behind the same service, only one may keep serving clients. Find the other cluster that
+  // ranks highest by reason_to_stay(), to compare it with this member's cluster below.
   std::optional<Contender> rival;
   for (auto& [id, other] : other_clusters_) {
     if (other.rival_at && now - *other.rival_at >= other_cluster_keep) other.rival_at.reset();
@@ -282,10 +286,12 @@ void RollCallFsm::note_configured(base::Instant now, const PeerInfo& info) {
   if (!info.members.empty()) configured_heard_at_ = now;
 }
 
-// Emits Orphaned if the joined cluster has disappeared, or has lost precedence to another cluster, before it added this
-// member. For example, when all pods are deleted at once, the first new pod may join the last old one. This member has
-// never voted and holds no entry, so it may start over like any other empty member. If a member of the cluster still
-// exists after all, this member joins it again.
+// Emits Orphaned if this member is still waiting to be added to a cluster that will never add it. That cluster has
+// either disappeared, or has stopped serving clients because a second cluster exists. For example, when all pods are
+// deleted at once, the first new pod may adopt the cluster id of the last old pod just before that one exits.
+//
+// This member has never voted and holds no entry, so it may start over like any other empty member. If the cluster
+// still exists after all, this member joins it again.
 void RollCallFsm::maybe_orphaned(base::Instant now) {
   const bool was_taken_in =
       options_.has_founded || !view_.members.empty() || !view_.commit.is_zero() || view_.holds_entries;
@@ -300,8 +306,8 @@ void RollCallFsm::maybe_orphaned(base::Instant now) {
 bool RollCallFsm::is_deserted(base::Instant now) const {
   if (now - configured_heard_at_ < options_.orphan_after || empty_answers_.empty()) return false;
   return std::ranges::none_of(book_.discovered, [&](const auto& item) {
-    // Any pod that still exists may be a member of the cluster, unless it has answered a HELLO without reporting a
-    // configuration.
+    // A pod that still exists may be a member of the cluster, even if it does not answer. It is ruled out only if it
+    // has answered without a Raft configuration, because an actual member would report one.
     return item.second.may_be_member && !empty_answers_.contains(item.first);
   });
 }
@@ -336,9 +342,9 @@ std::map<base::HostPort, std::string> RollCallFsm::targets(base::Instant now) {
   std::erase_if(book_.contacts,
                 [&](const auto& item) { return now - item.second.heard_at > discovery::candidate_keep; });
   auto out = book_.targets();
-  // If this member has no leader or is not in the configuration, send HELLO to the cluster's members too. A member that
-  // was removed while it was down hears from no leader, and its vote requests are ignored. Only the HELLO answers tell
-  // it of its removal.
+  // If this member has no leader or is not in the Raft configuration, also poll the cluster's members for their
+  // configuration. A member that was removed while it was down hears from no leader, and its vote requests are ignored.
+  // Polling is the only way in which it learns of its removal.
   if (!view_.is_in_configuration || view_.is_without_leader) {
     for (const auto& member : view_.is_in_configuration ? view_.members : witnessed_) {
       const auto address = base::parse_host_port(member.name);
@@ -348,9 +354,9 @@ std::map<base::HostPort, std::string> RollCallFsm::targets(base::Instant now) {
     }
     return out;
   }
-  // Send no HELLO to addresses at which this cluster's members run, because Raft is already in contact with them. If
-  // some member is unreachable, skip only the configured addresses at which a member has answered recently. One of the
-  // others may now belong to a process of a different cluster.
+  // Do not poll the addresses of this cluster's members, because Raft is already in contact with them. If some member
+  // is unreachable, however, its address may now belong to a process of a different cluster. In that case, keep polling
+  // each address at which no member has answered recently.
   for (const auto& member : view_.members) {
     const auto address = base::parse_host_port(member.name);
     if (address && (!view_.has_silent_members || answered_.contains(*address))) out.erase(*address);

@@ -65,9 +65,9 @@ class RollCallFsm {
   [[nodiscard]] bool has_asked_all() const;
   // Returns the state that this member reports in HELLO about itself and its cluster.
   [[nodiscard]] founding::PeerInfo own_info() const;
-  // Returns true if `peer` wants to join but must not be added, because this cluster has stopped serving clients in
-  // favour of a second cluster among the same peers. Once added here, the peer could no longer join that second
-  // cluster.
+  // Returns true if `peer` wants to join this cluster but must not be added. If the same group of peers has
+  // accidentally formed two clusters, one of the two stops serving clients. That cluster must not add new members,
+  // because they could then no longer join the cluster that still serves.
   [[nodiscard]] bool keeps_out(const founding::PeerInfo& peer) const;
 
  private:
@@ -77,17 +77,17 @@ class RollCallFsm {
   };
   // The information collected about a different cluster whose members have sent or answered a HELLO.
   struct OtherCluster {
-    // The name and address of the first peer that reported belonging to this foreign cluster, for use in messages.
+    // The name and address of the first peer that reported belonging to this other cluster, for use in messages.
     std::string who;
     founding::ClusterFacts facts;
-    // The advertised addresses of the peers that have reported belonging to this foreign cluster.
+    // The advertised addresses of the peers that have reported belonging to this other cluster.
     std::set<std::string> addresses;
     base::Instant heard_at;
-    // The last time that this foreign cluster was heard from through a peer that this member's discovery also lists. If
-    // it is set, the two clusters compete for the same clients.
+    // The last time that this member heard from a member of the other cluster that its own peer discovery also lists.
+    // If this is set, both clusters run behind the same service, so clients may reach either of them.
     std::optional<base::Instant> rival_at;
-    // True if this member's own cluster has had a leader at some point since it first heard of the foreign cluster that
-    // this struct describes.
+    // True if this member's own cluster has had a leader at any time since this member discovered the second cluster.
+    // It helps to decide which of the two clusters keeps serving clients.
     bool has_led_beside = false;
   };
 
@@ -129,8 +129,9 @@ class RollCallFsm {
   std::optional<base::Instant> told_leader_at_;
   std::map<base::ClusterId, OtherCluster> other_clusters_;
   base::Instant begun_;
-  // The next two fields let a member that was never added detect that its cluster no longer exists. They hold the last
-  // time that a peer reported a configuration, and the addresses that have answered without a configuration.
+  // A joining member uses the next two fields to detect that its cluster has disappeared before adding it. It concludes
+  // that if no peer has reported a Raft configuration for a long time, and the peers that answer have none. The fields
+  // hold the time of the last such report, and the addresses that have answered without a configuration.
   base::Instant configured_heard_at_;
   std::map<base::HostPort, base::Instant> empty_answers_;
   bool is_orphaned_ = false;
