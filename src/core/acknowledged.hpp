@@ -1,7 +1,7 @@
 // Tracks, for each member, the newest committed entry that the member is known to have stored durably. A healthy log
 // never loses such an entry, so a member that lacks it runs on an older or a damaged disk. The leader learns these
-// entries from the responses to its appends, and sends them to all members with its heartbeats. This file has only
-// plain values; Node acts on them (missing_entries.cpp).
+// entries from the responses to its appends, and sends them to all members with its heartbeats. This file only defines
+// the data types. The code that handles a lost entry is in missing_entries.cpp.
 #pragma once
 
 #include <map>
@@ -37,8 +37,8 @@ struct Acknowledged {
 struct Testimony {
   Term term;          // The newest term that the sender knows.
   EntryId committed;  // The newest committed entry that the sender's log holds.
-  // The newest committed entry that the sender knows the receiver to have acknowledged. Its index is 0 if the sender
-  // knows of none.
+  // The newest committed entry that the receiver of this handshake has acknowledged, according to the sender's records.
+  // Its index is 0 if the sender has no such record.
   EntryId acknowledged;
   // The last entry of the sender's log. Its index is 0 if the log is empty or the sender did not report it.
   // `is_log_empty` is true only in the first case. The receiver infers that flag; it is not sent.
@@ -48,8 +48,8 @@ struct Testimony {
   bool operator==(const Testimony&) const = default;
 };
 
-// A committed entry that this member's log lacks. The member learns of the entry from its peers, or from its own stored
-// record of acknowledgements.
+// A committed entry that this member's log lacks. The member learns of the entry from a peer's handshake, or from its
+// saved AcknowledgedEntries. Those are stored separately from the log, so they survive the loss of the log's tail.
 struct MissingEntry {
   EntryId entry;
   // True if this member once acknowledged the committed entry that its log now lacks, which means that its disk has

@@ -91,8 +91,9 @@ void Node::fill_read_back(Output& output) {
     if (entry.index > committed_ || !log_.matches(entry.index, entry.term)) break;
     WW_ASSERT(entry.index == applied_.next());
     applied_ = entry.index;
-    // A member that started without a usable store has not seen the configuration entries that precede its in-memory
-    // log. It picks them up here, as they are read from disk.
+    // A member normally gets its Raft configuration from its store at startup. If the store was damaged, the member may
+    // have started with an outdated configuration. So adopt any newer configuration entry that is read back from the
+    // on-disk log.
     if (entry.type == EntryType::configuration && entry.index > configurations_.front().index) {
       auto configuration = decode_configuration(entry.payload.view());
       WW_ASSERT(configuration.has_value());

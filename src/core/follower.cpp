@@ -86,9 +86,9 @@ void Node::on_append(const Message& message, AppendRequest request) {
     if (entry.index <= log_.last_index()) truncate_log(entry.index);
     append_to_log(std::move(entry));
   }
-  // Do not respond to a request that only advances the commit index over entries that were already acknowledged. A
-  // second acknowledgement would only wake the leader. If the first one was lost, the leader retries after a heartbeat.
-  // That retry does not advance the commit index, so it gets a response.
+  // Do not respond to an empty append that only advances the commit index. This follower has already acknowledged those
+  // entries, so a response would only wake the leader. If the earlier acknowledgement was lost, the leader sends
+  // another empty append after its next heartbeat. That append carries no new commit index, so it does get a response.
   const bool is_notice =
       request.entries.empty() && last_new == accepted_ &&
       std::min(std::max(request.commit, request.promised), last_new) > std::max(committed_, promised_);

@@ -9,8 +9,9 @@
 
 namespace whitewater::core {
 
-// Returns the highest index of this log that is known to be committed. This can exceed the commit index after a
-// restart, because the record of what this member has acknowledged is stored on disk and the commit index is not.
+// Returns the highest index of this log that is known to be committed. After a restart, this can exceed the commit
+// index, which is not persisted. `acknowledged_` is persisted and lists only committed entries, so it may prove a
+// higher index.
 Index Node::surely_committed() const {
   const std::optional<EntryId> noted = acknowledged_.of(options_.id);
   return noted && log_.matches(noted->index, noted->term) ? std::max(committed_, noted->index) : committed_;
@@ -78,22 +79,25 @@ void Node::add_fork(NodeId member, Fork fork) {
   forks_.insert_or_assign(member, fork);
   log_ends_.on_gone(member);
   if (leader_ == member) become_follower(hard_state_.term, NodeId{});
-  // `missing_` is a committed entry that this member has heard of but does not have. Stop waiting for it if it lies in
-  // the diverged part of `member`'s log, because this member will never receive it.
+  // `missing_` is a committed entry that this member has heard of and is waiting to receive. Stop waiting if that entry
+  // is in `member`'s log, at or after the index at which the two logs diverge. It then belongs to `member`'s history,
+  // from which this member accepts no entries.
   const auto told = told_lineages_.find(member);
   if (missing_ && missing_->entry.index >= fork.index && told != told_lineages_.end() &&
       told->second.term_at(missing_->entry.index) == missing_->entry.term) {
     missing_.reset();
   }
-  // Advance the commit index as far as it is known. The members that share this log may be a minority, and then never
-  // get a leader that advances it. The operator needs an up-to-date store for each of the two diverged logs to choose
-  // between them.
+  // This member's log has diverged from `member`'s, and an operator must compare their stores to choose which to keep.
+  // So commit every entry that is known to be committed, to bring this store up to date. No leader may ever do that,
+  // because the members that agree with this one may be a minority.
   set_committed(surely_committed());
 }
 
-// Records that `member` runs on a restored disk if its log ends before an entry that it has acknowledged. `last` comes
-// from the handshake, so it is the end of that log when the member dialled. The check is skipped while there is a
-// leader, because the member may have acknowledged more entries since then.
+// Records that `member` was restored from an older copy of its disk if its log ends before an entry that it once
+// acknowledged. `last` is the last entry of its log, as reported in its handshake.
+//
+// The check is skipped while there is a leader. The member may then have received and acknowledged entries after it
+// sent the handshake, which would look like a loss.
 void Node::note_restored_disk(NodeId member, EntryId last) {
   if (!leader_.is_zero()) return;
   const std::optional<EntryId> acknowledged = acknowledged_.of(member);

@@ -126,9 +126,9 @@ void Node::send_heartbeat(NodeId id, const Progress& progress, std::uint64_t rou
 
 void Node::send_heartbeats(bool is_due) {
   heartbeat_deadline_ = now_ + options_.heartbeat_interval;
-  // The leader holds new entries back to batch them until its previous disk write or a follower's acknowledgement
-  // completes. Release them with each heartbeat, because that may never happen if the disk has stalled or a message was
-  // lost.
+  // Stop holding back new entries for batching. They are normally released when the leader's disk write completes or
+  // the follower acknowledges the previous append. Neither may ever happen if the disk has stalled or a message was
+  // lost, so each heartbeat releases them too.
   is_gathering_ = false;
   is_round_narrow_ = false;
   narrow_rounds_ = 0;
@@ -176,8 +176,8 @@ base::Result<void> Node::append_proposal(Proposal proposal) {
 // 2. The change promotes a learner that does not keep up with the log.
 // 3. No majority of the new configuration is responding, so nothing could commit under it.
 // 4. No voter of the new configuration has an intact store, so the last intact copy would leave the cluster.
-// 5. The change adds a member while the cluster's only store is damaged. The new member could not get a snapshot, and
-//    its presence would stop the damaged store from serving.
+// 5. The change adds a member while the cluster's only store is damaged. The new member could not get a snapshot. Also,
+//    a damaged store keeps serving clients only while no other member could supply an intact copy.
 base::Result<Configuration> Node::check_change(const ConfigurationChange& change) const {
   if (role_ != Role::leader) return base::make_error_code(base::Errc::not_leader);
   if (transfer_target_) return base::make_error_code(base::Errc::no_leader);
@@ -441,8 +441,9 @@ Index Node::replicated_index() const { return role_ == Role::leader ? quorum_mat
 void Node::maybe_commit() {
   const Index index = quorum_match(log_.durable_index());
   if (index <= committed_ || !log_.matches(index, hard_state_.term)) return;
-  // Delay the commit notification longer after a large batch, because its clients take longer to get their responses
-  // and to send their next writes.
+  // During a burst of writes, the leader waits until `burst_end_` for new entries that can carry the commit index to
+  // the followers. Wait longer if many entries were just committed. Answering all their clients takes longer, so the
+  // next writes arrive later.
   const auto delays = std::clamp<std::uint64_t>((index - committed_) / entries_per_notice_delay, 1, notice_delays_max);
   burst_end_ = now_ + options_.commit_notice_delay * static_cast<int>(delays);
   set_committed(index);

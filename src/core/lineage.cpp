@@ -23,9 +23,11 @@ std::uint32_t stamp_of(const Entry& entry) {
   return std::max<std::uint32_t>(base::crc32c(bytes), 1);
 }
 
-// Stores the checksum of `entry` in `spans[at]` if it is the second entry of its term. The first entry is always the
-// same no-op, so only the second can distinguish two leaders of one term. The preceding range must be adjacent, because
-// otherwise `spans[at]` may start in the middle of its term.
+// Stores the checksum of `entry` in `spans[at]` if `entry` is the second entry of its term. After disks are restored
+// from older copies, a term can be used again by a different leader. Both leaders begin with the same no-op, so only
+// the second entry tells them apart.
+//
+// `spans[at]` is known to begin with the first entry of its term only if it directly follows `spans[at - 1]`.
 void stamp_if_second(std::vector<TermSpan>& spans, std::size_t at, const Entry& entry) {
   TermSpan& span = spans[at];
   if (entry.index == span.first.next() && at > 0 && spans[at - 1].last.next() == span.first)
@@ -40,8 +42,9 @@ void Lineage::append(const Entry& entry) {
 }
 
 void Lineage::extend(Index first, Index last, Term term) {
-  // Terms never decrease along a log. So a recorded range with a term greater than `term` describes entries that this
-  // member no longer has, and is dropped.
+  // `spans` holds the index range of each term in the log, and the entries being added have the term `term`. Terms
+  // never decrease along a log. So a span with a greater term describes entries that this member no longer has, and is
+  // dropped.
   while (!spans.empty() && spans.back().term > term) spans.pop_back();
   if (!spans.empty() && spans.back().term == term) {
     spans.back().last = last;

@@ -15,7 +15,8 @@
 
 namespace whitewater::core {
 
-// A lineage keeps only the newest terms, so that it fits into one packet together with the rest of a handshake.
+// The maximum number of terms in a Lineage, which lists the index range of each term in a member's log. Only the newest
+// terms are kept, so that the list fits into one packet together with the rest of a peer handshake.
 inline constexpr std::size_t lineage_spans_max = 64;
 inline constexpr std::size_t lineage_bytes_max = 2560;
 
@@ -24,9 +25,10 @@ struct TermSpan {
   Index first;
   Index last;
   Term term;
-  // A checksum of the term's second entry. It distinguishes two leaders that were elected for the same term in
-  // different histories. The first entry cannot do that, because it is always the same no-op. The value is zero if the
-  // second entry is unknown or has no request id.
+  // A checksum of the index and request id of the second log entry in this term. After disks are restored from older
+  // copies, a different leader can be elected for the same term, and this checksum tells the two logs apart. The first
+  // entry cannot, because it is always the same no-op. The value is zero if the second entry is unknown or was not
+  // proposed by a request.
   std::uint32_t stamp = 0;
   bool operator==(const TermSpan&) const = default;
 };

@@ -6,8 +6,9 @@
 namespace whitewater::core {
 namespace {
 
-// Limits the size of `histories_`, which has an element for each peer that has completed a handshake with this process.
-// Omitting a peer is safe and only makes elections stricter: a candidate must then match that peer's entire log.
+// The maximum number of peers for which LogEnds remembers where their log ended at the first handshake. That position
+// lets a candidate win this member's vote without the entries that the peer created later as leader. Omitting a peer is
+// safe, because a candidate then simply needs all of that peer's entries.
 constexpr std::size_t histories_max = 1024;
 
 }  // namespace
@@ -47,15 +48,15 @@ void LogEnds::on_leader(NodeId leader, Term term) {
   }
 }
 
-// Returns the entry of `member`'s log that a candidate must reach to get this node's vote. This is normally `end`, the
-// last entry of that log.
+// This member votes only for a candidate that has the entries of every reachable member. This function returns how much
+// of `member`'s log that rule covers. It is normally the entire log, whose last entry is `end`.
 //
-// If `member` is this node's leader, a candidate needs only the entries that this node may have acknowledged and then
-// lost in a restart:
+// The rule protects entries that this member may have acknowledged and then lost in a restart. So if `member` is the
+// leader, it covers only:
 // 1. The entries that the leader held at its first handshake with this process.
-// 2. The entries that the leader inherited from earlier leaders. This node already has them if its last entry, `own`,
+// 2. The entries that the leader inherited from earlier leaders. This member already has them if its last entry, `own`,
 //    is from one of the leader's terms.
-// The leader created all other entries after this process started, so a restart cannot have lost them.
+// The leader created all other entries after this process started, so the restart cannot have lost them.
 EntryId LogEnds::binding_end(NodeId member, EntryId end, EntryId own) const {
   const auto history = histories_.find(member);
   if (member != followed_.leader || history == histories_.end() || end.term > followed_.last) return end;

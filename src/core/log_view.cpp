@@ -121,7 +121,8 @@ void LogView::release(Index upto) {
   evict(upto, 0);
   first_ = upto.next();
   while (terms_.size() > 1 && terms_[1].first <= first_) terms_.erase(terms_.begin());
-  // The newest element of `terms_` is never erased, so that last_term() works even when no entry is retained.
+  // Make the first element of `terms_` start at the first retained entry. If no entry is retained, the element stays
+  // and starts at `last_`, so that last_term() still works.
   if (!terms_.empty()) terms_.front().first = std::min(first_, last_);
 }
 

@@ -47,17 +47,18 @@ void Node::on_log_ends(base::Instant now, const std::map<NodeId, EntryId>& ends)
 // Gives up this member's vote in `term`, because it may have voted in that term and forgotten. The abstention is
 // persisted, because no peer may be reachable to report the term after the next restart.
 //
-// Even a stored vote is overwritten, because the disk may be an old copy. After the copy was taken, the member may have
-// lost that vote in a crash and then voted for another candidate.
+// Even a stored vote is overwritten, because it may not be the vote that the member last cast. For example, the disk is
+// copied while a vote for A is written but not yet synced. A crash loses that vote, and the member then votes for B. If
+// the copy is restored later, it shows the vote for A.
 void Node::abstain(Term term) {
   if (term.is_zero() || term < hard_state_.term) return;
   set_term(term);
   hard_state_.vote = abstention;
 }
 
-// Handles a term that a peer reports once this member is already running. The member gives up its vote in that term,
-// because it may have voted and forgotten. The report is ignored once this member leads, or has accepted an append from
-// a leader.
+// Handles the term that a peer reports in its handshake. This member may have restarted on an older copy of its disk,
+// and so may have forgotten a vote in that term. It therefore abstains for the rest of that term. The report is ignored
+// if this member is the leader, or has accepted an append from a leader since it started.
 void Node::note_known_term(Term term) {
   if (!matched_term_.is_zero() || role_ == Role::leader || term > term_max) return;
   if (term <= hard_state_.term) {
@@ -108,9 +109,10 @@ void Node::on_fetched(base::Instant now, Fetched fetched) {
     // leader has already overwritten.
     if (entries.front().index <= committed_) return;
     const bool replaces = entries.front().index <= log_.last_index();
-    // Move to the next term before local entries are overwritten with fetched entries that are not known to be
-    // committed. Otherwise the current term's leader could still count this member's acknowledgement of the overwritten
-    // entries.
+    // The entries came from another member, not from the leader, and may be about to overwrite local entries. This
+    // member may have acknowledged those local entries to the leader of the current term. Unless the new entries are
+    // known to be committed, move to the next term first. Otherwise that leader could still count this member as
+    // holding the overwritten entries.
     const Term own = replaces && uncommitted_end && matched_term_ == term() ? term().next() : term();
     const Term next = std::max(own, entries.back().term);
     if (role_ != Role::follower || next > term()) become_follower(next, NodeId{});
@@ -122,13 +124,14 @@ void Node::on_fetched(base::Instant now, Fetched fetched) {
   fetched_commit_ = committed_;
 }
 
-// Checks at startup whether the log lacks entries that the stored record of acknowledgements lists as committed. This
-// detects a lost log tail even while all other members are down.
+// Checks at startup whether the log has lost committed entries. It compares the log with `acknowledged_`, which is
+// saved separately and holds the newest committed entry that each member has acknowledged. This detects a lost log tail
+// even while all other members are down.
 void Node::note_lost_entries() {
   for (const auto& [member, entry] : acknowledged_.all()) {
-    // Skip members that are not in the current configuration. Their acknowledgements date from before a
-    // force-new-cluster or from the cluster that this data was copied from, so this cluster will never have those
-    // entries.
+    // Check only what the current members have acknowledged. An entry that any other node acknowledged may date from
+    // before a force-new-cluster, or from the cluster that this data was copied from. This cluster would never have
+    // such an entry.
     if (member == options_.id || configuration().contains(member)) note_missing(entry, member == options_.id);
   }
   // If the disk has lost a committed entry, it may have lost the current term as well. Move up to that entry's term, so

@@ -59,9 +59,10 @@ struct NodeOptions {
   bool lease_reads = false;
   // The clock drift between two members that lease reads tolerate, in parts per thousand.
   std::uint32_t lease_drift_permille = 100;
-  // While the leader's disk and a follower are both busy, the leader holds back up to this many bytes to batch them
-  // into that follower's next append. The follower could not have written them any earlier. If the value is zero,
-  // entries are sent immediately.
+  // The leader holds back up to this many bytes of new entries, to send them to a follower in one batch. It does so
+  // only while its own disk is still writing and the follower has not acknowledged the previous append. That costs no
+  // time, because the follower's disk is still busy with that append. If the value is zero, entries are sent
+  // immediately.
   std::size_t gathered_bytes_max = 0;
   // During a burst of writes, the leader sends a new commit index with the next entries, and sends it in a separate
   // message only after this delay. Writes form a burst while they follow each other within this time. After a large
@@ -95,7 +96,8 @@ struct NodeStart {
   base::Instant now;
   std::uint64_t rng_seed = 0;
   // If set, the first campaign starts after this delay instead of after an election timeout. That is harmless, because
-  // a pre-vote does not disturb a live leader. The only member of a cluster then campaigns immediately.
+  // a pre-vote does not disturb a live leader. In a single-member cluster there is no leader to wait for, so any value
+  // makes the member campaign immediately.
   std::optional<base::Duration> first_election_delay;
   // The newest term that peers have reported since this member started. The member does not vote in this term or an
   // earlier one, because it may have forgotten a vote if its disk was restored from an older copy.
@@ -104,9 +106,9 @@ struct NodeStart {
   std::vector<Acknowledged> acknowledged{};
   // The committed entry that this member's log was known to lack before the restart (Node::missing()).
   std::optional<MissingEntry> missing{};
-  // Set only if the key-value store is damaged. The `configuration` field then holds the configuration at this index,
-  // and may be empty. The `applied` field then holds some later index that is known to be committed, even if the store
-  // never applied it.
+  // Set only if the key-value store is damaged. It is the log index at which NodeStart::configuration was in effect,
+  // and that configuration may be empty. NodeStart::applied may then be higher. It is an index that is known to be
+  // committed, even if the store never applied it.
   std::optional<Index> damaged_at{};
   // The saved summary of the log's terms, which is passed to lineage_of(). If it has no spans, the lineage is built
   // from the log alone.
@@ -257,8 +259,9 @@ class Node {
   // Reports that all connections to `peer` have closed and that a new handshake has failed. If `peer` is the leader, an
   // election starts without waiting for the election timeout.
   void on_peer_gone(base::Instant now, NodeId peer);
-  // Sets whether every member's protocol version supports AppendRequest::promised and reports the end of its log. Only
-  // then does the leader tell followers which entries are durable on its disk, so that they can commit early.
+  // Sets whether all members run a version that supports early commits by followers. Only then does the leader tell a
+  // follower which entries are durable on the leader's disk (AppendRequest::promised). If the two form a majority, the
+  // follower commits those entries as soon as its own disk has them too.
   void set_all_know_promises(bool do_all_know) { do_all_know_promises_ = do_all_know; }
   // Handles the Raft state that `member` reported in its handshake. This may change missing(). The owner must make that
   // change durable before it sends anything from the next Output.
@@ -267,8 +270,9 @@ class Node {
   void on_log_ends(base::Instant now, const std::map<NodeId, EntryId>& ends);
   // Reports that the log has discarded the entries up to `upto`, so they will not be read again. See releasable().
   void on_released(Index upto) { log_.release(upto); }
-  // Sets or clears the error, such as no_space, that applies while the log is full. While it is set, a leader refuses
-  // proposals with that error, and a follower accepts commands only as far as they fit into the log's reserve.
+  // Sets the error, such as no_space, that applies while the log is full, or clears it. While it is set, a leader
+  // refuses proposals with that error. A follower still appends the leader's commands until it has used up the log's
+  // spare space (LogRoom::reserve_bytes), and drops any further ones.
   void set_refusal(std::optional<base::Errc> reason) { refusal_ = reason; }
   // Sets the free space that the on-disk log reports. Node reduces it by the size of the entries that it has appended
   // in memory but not yet handed to that log.
@@ -290,8 +294,8 @@ class Node {
   bool transfer_leadership_to(base::Instant now, const std::set<NodeId>& members);
 
   // Makes this leader step down, and asks a follower to campaign immediately. Unlike a leadership transfer, this works
-  // even if the leader's entries do not reach any follower. This member's longer log would win the election again, so
-  // it does not campaign until it hears from another leader or several election timeouts have passed.
+  // even if the leader's entries do not reach any follower. This member then has the longest log, and would win the
+  // next election. So it does not campaign until it hears from another leader or several election timeouts have passed.
   void resign(base::Instant now);
 
   // Returns the configuration that `change` would produce, or the error with which the leader would refuse it. It
@@ -454,8 +458,11 @@ class Node {
   void on_read_back(std::vector<Entry> entries);
   void fill_read_back(Output& output);
 
-  // These functions let a follower commit an entry early, once the leader has reported that the entry is durable on the
-  // leader's disk. They are defined in promises.cpp.
+  // The next six functions implement early commits by followers, and are defined in promises.cpp. If a follower and the
+  // leader form a majority, an entry that is durable on both disks is committed. The follower can thus commit it
+  // without waiting for the leader's commit index.
+  //
+  // is_majority_with() returns true if this leader may rely on forming a majority with `follower` alone.
   [[nodiscard]] bool is_majority_with(NodeId follower) const;
   // Returns the index up to which the leader should now tell `follower` that the leader's own log is durable, so that
   // the follower can commit early. Returns zero if there is nothing to report.
@@ -648,12 +655,12 @@ class Node {
   bool is_gathering_ = false;
   // The payload bytes that the leader has appended while it holds entries back for a batch.
   std::size_t gathered_bytes_ = 0;
-  // The number of consecutive proposals in the current burst of writes, each of which arrived before `burst_end_` or
-  // while entries were uncommitted.
+  // The number of proposals that the leader has received in quick succession. It restarts at zero when a proposal
+  // arrives after `burst_end_` and all earlier entries are committed.
   std::size_t burst_writes_ = 0;
-  // Until this time, a leader that is receiving writes in quick succession does not send the commit index in a separate
-  // message. It is commit_notice_delay after the last commit, or up to four times that if the commit covered many
-  // entries.
+  // The time until which a busy leader waits for new entries that can carry the commit index, instead of sending that
+  // index in a separate message. Each commit moves this time commit_notice_delay into the future. A commit of many
+  // entries uses up to four times that delay.
   base::Instant burst_end_;
   // The index of the last no-op or configuration entry. All followers are notified of its commitment without delay.
   Index awaited_by_all_;
