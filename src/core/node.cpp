@@ -242,8 +242,9 @@ void Node::set_term(Term term) {
 void Node::become_follower(Term term, NodeId leader) {
   if (role_ == Role::leader) {
     note_acknowledged();
-    // On a follower, `promised_` means that the leader's disk holds the entries up to it. Clear the value that this
-    // member set as leader, or it would count its own disk twice towards a majority.
+    // A follower commits an entry up to `promised_` once its own disk holds it, trusting that the leader's disk is the
+    // second copy. While this member was leader, `promised_` described its own disk. Clear the value, or that one disk
+    // would count twice towards a majority.
     promised_ = {};
     for (const ReadRequest& read : reads_.take_all()) {
       if (read.origin == options_.id) {
@@ -295,9 +296,9 @@ void Node::truncate_log(Index from) {
   while (configurations_.size() > 1 && configurations_.back().index >= from) configurations_.pop_back();
 }
 
-// Adjusts the writes in flight after a truncation, so that their completion does not mark entries from `from` on as
-// durable. That would be wrong even if a truncated entry is later appended again. A write queued in between overwrites
-// the entry on disk, so the entry is durable only once its new write finishes (hazard S17).
+// Adjusts the log writes in flight after the log was truncated at `from`, so that their completion does not mark
+// entries from `from` on as durable. This matters even if the very same entry is appended again later. By then, another
+// queued write may overwrite the first copy on disk, so only the entry's newest write makes it durable (hazard S17).
 void Node::replace_pending_writes(Index from) {
   for (PendingPersist& pending : pending_persists_) {
     if (pending.last < from) continue;
@@ -474,9 +475,9 @@ base::Instant Node::next_deadline() const {
   if (role_ != Role::leader) return election_deadline_;
   base::Instant deadline = std::min(heartbeat_deadline_, quorum_deadline_);
   if (transfer_target_) deadline = std::min(deadline, transfer_deadline_);
-  // Wake up at `patience_end_`, when an unconfirmed ReadIndex round that went to only some voters must be sent to all.
-  // Keep that wake-up even after the round is confirmed, so that the timer is not cancelled and set again for every
-  // round.
+  // A ReadIndex round may be sent to only some voters. If they have not confirmed it by `patience_end_`, the leader
+  // must wake up and send it to all voters. The wake-up stays scheduled after a confirmation, because that is cheaper
+  // than resetting the timer for every round.
   if (is_round_narrow_ && (reads_.is_running() || now_ < patience_end_)) deadline = std::min(deadline, patience_end_);
   if (is_in_burst()) deadline = std::min(deadline, burst_end_);
   return deadline;

@@ -35,8 +35,9 @@ class Progress {
   // Returns the highest index whose commitment the follower's clients are waiting for.
   [[nodiscard]] Index awaited() const { return awaited_; }
   void set_awaited(Index index) { awaited_ = std::max(awaited_, index); }
-  // Returns the highest index that the leader has reported as durable on its own disk (promised) on this connection.
-  // The follower commits up to it without another message from the leader.
+  // Returns the highest index that the leader has reported to this follower as durable on the leader's disk. The leader
+  // reports this only if the two of them form a majority. The follower can therefore commit such an entry as soon as
+  // its own copy is durable.
   [[nodiscard]] Index promised() const { return promised_; }
   void on_promised(Index index) { promised_ = index; }
   // Returns when the leader last sent entries to this follower.
@@ -67,8 +68,8 @@ class Progress {
   // Handles the rejection of the append whose previous index was `rejected_prev`, and resumes probing at `retry_next`.
   // Returns false and changes nothing if the rejection is stale.
   bool on_rejected(Index rejected_prev, Index retry_next);
-  // Handles a heartbeat response by allowing one more append. The follower is alive, but messages that were sent before
-  // heartbeat `round` may have been lost. Its response to the extra append shows whether they were.
+  // Handles the follower's response to the heartbeat with the number `round`, and allows one more append to be sent.
+  // Earlier appends may have been lost. The response to the extra append reveals which entries the follower really has.
   void on_heartbeat_response(const WindowLimits& limits, std::uint64_t round);
   void set_reading_log(bool reading) { reading_log_ = reading; }
   // Handles a failure to read entries for this follower from the log. Probing resumes after the next round of

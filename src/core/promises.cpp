@@ -13,8 +13,8 @@ namespace whitewater::core {
 bool Node::is_majority_with(NodeId follower) const {
   if (!do_all_know_promises_ || !has_committed_in_term()) return false;
   if (has_uncommitted_change() || configuration().is_joint()) return false;
-  // A leader that is no longer a voter does not let followers commit early. It might end up as the only holder of an
-  // entry that a follower has committed, and it could not be elected again.
+  // Only a leader that is still a voter lets a follower commit an entry before the leader does. If that follower
+  // failed, the leader could be the only holder of a committed entry, and a non-voter cannot be elected again.
   if (!configuration().is_voter(options_.id)) return false;
   return is_quorum(configuration(), [&](NodeId id) { return id == options_.id || id == follower; });
 }
@@ -26,8 +26,9 @@ Index Node::due_promise(NodeId follower, const Progress& progress) const {
   const Index index = std::min({log_.durable_index(), progress.awaited(), progress.next().prev()});
   if (index <= std::max(committed_, progress.promised())) return {};
   if (options_.lease_reads || progress.state() != Progress::State::replicate) return {};
-  // Let the follower commit early only while every voter has log space. Later reads wait until the entry at `index` is
-  // committed, so another voter must be able to store it if this follower fails.
+  // Once told that `index` is durable on the leader, the follower may commit it, so later reads must wait until the
+  // leader commits it too. If the follower fails, that needs another voter to store the entry. So report `index` only
+  // while every voter has log space.
   return is_majority_with(follower) && do_all_voters_have_room() ? index : Index();
 }
 
@@ -46,16 +47,16 @@ void Node::commit_promised() {
   const Index index = std::min(promised_, log_.durable_index());
   if (index <= committed_ || !log_.matches(index, hard_state_.term)) return;
   set_committed(index);
-  // Record that both the leader and this member hold the entry that was just committed. If the leader later restarts on
-  // a disk that has lost the entry, this record tells it so. Heartbeats normally supply the record, but the leader may
-  // crash before it sends the next one.
+  // Note in `acknowledged_` that both the leader and this member hold the entry that was just committed. If the leader
+  // restarts on a disk that has lost the entry, this member can then warn it when they reconnect. The leader's next
+  // heartbeat would update `acknowledged_` too, but the leader may crash before it sends one.
   acknowledged_.note(promiser_, {index, hard_state_.term});
   acknowledged_.note(options_.id, {index, hard_state_.term});
 }
 
-// When the leader `peer` reconnects, forgets which entries it has reported as durable, because it may have restarted on
-// an older copy of its disk. The handshake warns the leader only about lost entries that are already committed. If this
-// member committed another entry based on the old report, the leader would not learn that it has lost that entry.
+// If the reconnecting `peer` is the leader, forgets which entries it has reported as durable on its disk. The leader
+// may have restarted on an older copy of that disk. The connection handshake checks the leader's log only for entries
+// that are already committed, so it would miss the loss of an entry that this member commits afterwards.
 void Node::forget_promise_of(NodeId peer) {
   if (role_ != Role::leader && peer == promiser_) promised_ = {};
 }

@@ -1,6 +1,6 @@
-// Handles logs that run out of space (docs/decisions/0023). A leader appends only as much as a majority has room for. A
-// follower whose log is full stores the entries that were already in flight in its reserved space. So every appended
-// entry can be committed, and no read waits for an entry that no majority can store.
+// Handles Raft logs that run out of disk space (docs/decisions/0023). A leader appends only as much as a majority has
+// room for. Each follower also keeps some space in reserve, for entries that are already in flight when its log becomes
+// full. So every appended entry can be committed, and no read waits for an entry that no majority can store.
 #include <algorithm>
 
 #include "core/node.hpp"
@@ -26,9 +26,9 @@ bool Node::do_all_voters_have_room() const {
   });
 }
 
-// Returns true if a majority has more than `bytes` of free log space, or if no voter has reported a shortage. Once any
-// voter is short of space, unresponsive voters count as having none. So do voters that lack committed entries, because
-// they must store those first.
+// Returns true if no voter has reported a shortage of log space. Otherwise returns true only if a majority has more
+// than `bytes` free. That majority excludes unresponsive voters. It also excludes voters that lag behind the commit
+// index, because they need their space to catch up.
 bool Node::has_majority_with_room(std::size_t bytes) const {
   return do_all_voters_have_room() || is_quorum(configuration(), [&](NodeId id) {
            if (id == options_.id) return true;
@@ -45,9 +45,9 @@ bool Node::has_full_log(NodeId id) const {
   return status != statuses_.end() && status->second.room_bytes == 0;
 }
 
-// Removes the first new command that does not fit into the log's reserve or into memory from `entries`, and everything
-// after it. The leader sends the removed entries again later. The last space of a full log is kept for terms, votes and
-// no-ops, because without them nothing commits and no space is ever freed.
+// Truncates `entries` at the first new command for which this follower has no log space or no memory. The leader sends
+// the dropped entries again later. Commands may not use up the very last bytes of the log. Those are kept for terms,
+// votes and no-ops, without which nothing commits and no space is ever freed.
 void Node::drop_what_does_not_fit(std::vector<Entry>& entries) {
   const bool is_memory_short = is_memory_full();
   if (!refusal_ && !is_memory_short) return;

@@ -37,8 +37,8 @@ enum class EntryType : std::uint8_t {
   noop = 1,  // The first entry of a new leader. Committing it also commits the entries of earlier terms (thesis §6.4).
   configuration = 2,  // The payload is an encoded Configuration.
   command = 3,        // The payload is a command for the state machine, which is opaque to Raft.
-  // Higher values are commands in newer formats (base/features.hpp). A version that does not know an entry's type
-  // rejects the entry, and any log that contains it.
+  // EntryType values above `command` are also commands, but in newer formats (base/features.hpp). A version that does
+  // not know an entry's type rejects the entry, and any log that contains it.
 };
 inline constexpr EntryType entry_type_max{base::features.back().entry_type};
 // Returns the entry type for an encoded command. It depends only on the command's first byte, which identifies the
