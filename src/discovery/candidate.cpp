@@ -88,8 +88,8 @@ bool CandidateBook::on_answer(base::Instant now, std::vector<Candidate> peers, b
   }
   newest_count_ = in_answer.size();
   std::erase_if(known_, [&](const auto& item) { return now - item.second.last_seen > candidate_keep; });
-  // If there are too many candidates, drop those that were seen least recently. The candidates from the latest lookup
-  // always fit.
+  // If too many peer addresses are remembered, drop those that discovery has not returned for the longest time. This
+  // never drops an address from the newest result, which was cut to `candidates_max` above.
   while (known_.size() > candidates_max) {
     known_.erase(std::min_element(known_.begin(), known_.end(), [](const auto& a, const auto& b) {
       return a.second.last_seen < b.second.last_seen;

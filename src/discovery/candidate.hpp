@@ -1,9 +1,9 @@
-// Discovery yields candidates, which are addresses at which a member may be running. A candidate does not identify a
-// member. Only the node id that answers at its address does.
+// Peer discovery yields candidates, which are addresses at which a member may be running. A candidate does not identify
+// a member. Only the node id that answers at its address does.
 //
-// `CandidateBook` keeps the last known set of candidates. A failed, empty or negative lookup removes nothing from it. A
-// name that successful lookups no longer return stays for `candidate_keep`. The code here performs no lookups itself.
-// The peer source owns the book and uses it on the replica's thread.
+// `CandidateBook` remembers the candidates from the lookups of one discovery method, such as DNS. A failed, empty or
+// negative lookup removes nothing. If successful lookups stop returning an address, the book drops it only after the
+// time `candidate_keep`. The book performs no lookups itself. A PeerSource owns it and uses it on the replica's thread.
 #pragma once
 
 #include <compare>
@@ -70,7 +70,8 @@ struct Candidate {
   // True if the discovery source did not return this name, and it was derived from this member's name by changing the
   // ordinal (guesses.hpp).
   bool is_guess = false;
-  // True if the latest successful lookup returned this candidate, and false if it was kept from an earlier lookup.
+  // True if the latest successful discovery query, such as a DNS lookup, returned this peer address. False if the
+  // address is only remembered from an earlier query.
   bool is_current = true;
   bool operator==(const Candidate&) const = default;
 };
@@ -114,8 +115,8 @@ class CandidateBook {
   // Records the result of a successful lookup. An empty `peers` counts as a failure. Returns true if the set of
   // addresses has changed.
   bool on_answer(base::Instant now, std::vector<Candidate> peers, base::Duration ttl);
-  // Records a failed lookup, such as a timeout, NXDOMAIN or an unreadable response. The last known candidates stay
-  // valid for as long as lookups fail.
+  // Records that a query for the peers' addresses has failed, for example with a timeout, NXDOMAIN or an unreadable
+  // response. The addresses from earlier queries stay valid for as long as queries fail.
   void on_failure(std::string reason, std::string next_step = {});
   [[nodiscard]] const PeerSet& set() const { return set_; }
   // Returns the number of peer addresses in the latest successful discovery result, not counting those kept from

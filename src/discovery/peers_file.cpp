@@ -74,9 +74,10 @@ std::string without_empty_elements(std::string_view text) {
   return repaired;
 }
 
-// Parses "host:port", and also accepts an IPv6 address without brackets, such as "fd00::5:8090", which some scripts
-// write. The last group is taken as the port if it equals `default_port`, because such an address would be very
-// unlikely. It is also taken as the port if the whole text is not a valid address, as with nine groups.
+// Parses "host:port". It also accepts an IPv6 address and port without brackets, such as "fd00::5:8090", which some
+// scripts write. The last group is taken as the port if it equals `default_port`, because a real IPv6 address is
+// unlikely to end in that number. It is also taken as the port if the whole text is not a valid address, as with nine
+// groups.
 Result<base::HostPort> parse_place(std::string_view text, std::uint16_t default_port) {
   const auto colon = text.rfind(':');
   if (colon != std::string_view::npos && !text.starts_with('[')) {

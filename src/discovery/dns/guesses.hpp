@@ -1,11 +1,11 @@
-// GuessFsm derives the DNS names of possible peers from this member's own name. This helps when every entry of a peers
-// file is invalid. A pod of a StatefulSet knows its full name, such as
+// GuessFsm guesses the DNS names of this member's peers from its own name. This helps when every entry of a peers file
+// is invalid. A pod of a StatefulSet knows its full name, such as
 // "whitewater-1.whitewater-headless.default.svc.cluster.local" (docs/decisions/0005), and its siblings' names differ
 // only in the ordinal.
 //
-// The guesses cover the ordinals from 0 to the highest one seen, and one more while hardly any peer is known. A guessed
-// name is a candidate only while DNS has an address for it. A peer source owns the state machine. It does no I/O, and
-// GuessingSource resolves the names.
+// The guesses cover the ordinals from 0 to the highest one seen. While discovery knows at most one address, they
+// include the next ordinal too. A guessed name is reported as a peer only while DNS has an address for it. GuessFsm
+// does no I/O. GuessingSource resolves the names for it.
 #pragma once
 
 #include <cstdint>
@@ -48,8 +48,9 @@ struct GuessBasis {
 [[nodiscard]] std::optional<GuessBasis> guess_basis_of(std::string_view full_name);
 
 struct GuessOptions {
-  // The delay before the first lookup of a guessed name, and the bounds of the backoff between retries. The delays are
-  // needed because DNS caches keep a negative answer for up to 30 s if a name is queried before it exists.
+  // `settle` is the delay before the first DNS lookup of a sibling pod's name, and the other two durations bound the
+  // backoff between retries. Waiting gives the pod time to appear in DNS. If its name is queried too early, DNS caches
+  // keep the negative answer for up to 30 s.
   base::Duration settle = base::seconds(2);
   base::Duration retry_min = base::seconds(1);
   base::Duration retry_max = base::seconds(300);
@@ -61,15 +62,18 @@ class GuessFsm {
  public:
   GuessFsm(std::optional<GuessBasis> basis, std::uint16_t port, GuessOptions options = {});
 
-  // Returns the ordinals whose names should be resolved now, lowest first. It omits this member's ordinal and those in
-  // `known`. The ordinal above the highest one is included only while `known` contains no other member. Otherwise its
-  // NXDOMAIN would be cached again and again, and a new pod with that name would be unreachable until every cache had
-  // expired.
+  // Returns the ordinals of the sibling pods whose DNS names should be resolved now, lowest first. It omits this pod
+  // and the pods in `known`.
+  //
+  // The ordinal after the highest pod seen so far is tried only while `known` has at most one entry. That pod usually
+  // does not exist, so regular queries would keep its NXDOMAIN in the DNS caches. After a scale-up, the new pod would
+  // then be unreachable until the caches expired.
   [[nodiscard]] std::vector<std::uint32_t> due(base::Instant now, const std::vector<Candidate>& known);
   void on_addresses(base::Instant now, std::uint32_t ordinal, std::vector<std::string> addresses);
-  // Records that DNS has reported that the name with this ordinal does not exist.
+  // Records that DNS has reported that the name of the sibling pod with this ordinal does not exist.
   void on_denied(base::Instant now, std::uint32_t ordinal);
-  // Records that no DNS server has answered the query for this ordinal. Any addresses that are already known are kept.
+  // Records that no DNS server answered the lookup of the sibling pod with this ordinal. Any addresses that are already
+  // known for the pod are kept.
   void on_failed(base::Instant now, std::uint32_t ordinal);
   // Call this when discovery has reported a different set of peers. The DNS names of sibling pods that have not
   // resolved so far are then retried at once.

@@ -45,8 +45,8 @@ void take_options(const std::vector<std::string_view>& words, ResolvConf& conf) 
   }
 }
 
-// Returns true if `host` is already fully qualified, so no search domain must be appended to it. Otherwise a wildcard
-// record in a search domain could answer for a pod that is down.
+// Returns true if `host` is already fully qualified. The resolver must not append a search domain to such a name,
+// because a wildcard record in that domain could then answer for a pod that is down.
 bool is_complete(std::string_view host, const ResolvConf& conf) {
   // A Kubernetes name that contains ".svc." already ends in the cluster's domain.
   if (host.find(".svc.") != std::string_view::npos) return true;

@@ -17,8 +17,8 @@ namespace whitewater::discovery {
 
 // The size limit of one response body, such as one page of a list.
 inline constexpr std::size_t kubernetes_body_bytes_max = 16UL << 20;
-// The size limit of one watch event. A pod takes a few kilobytes, although etcd, and therefore the API server, allows
-// objects of up to 1.5 MiB.
+// The size limit of one event in a Kubernetes watch on pods. It is below the 1.5 MiB that the API server allows for an
+// object, but a real pod takes only a few kilobytes.
 inline constexpr std::size_t kubernetes_line_bytes_max = 1UL << 20;
 // The maximum number of pods that discovery tracks, including finished pods and pods without an address.
 inline constexpr std::size_t kubernetes_pods_max = 4 * candidates_max;

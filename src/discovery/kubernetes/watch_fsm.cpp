@@ -80,8 +80,8 @@ std::vector<PodChange> KubernetesWatchFsm::on_page(PodPage page) {
   return changes;
 }
 
-// Adds `pod` to the LIST in progress. The pods of this member's StatefulSet are collected separately, so that they can
-// displace other pods if they come last in a list that is too long.
+// Adds `pod` to the result of the Kubernetes LIST in progress, which holds at most kubernetes_pods_max pods. If the
+// result is full, a pod of this member's StatefulSet replaces an unrelated pod, and any other pod is dropped.
 void KubernetesWatchFsm::keep(Pod pod) {
   const bool is_own = pods_.own().include(pod.name);
   const bool is_full = pages_.size() + own_pages_.size() == kubernetes_pods_max;

@@ -26,8 +26,8 @@
 namespace whitewater::discovery {
 
 struct KubernetesWatchOptions {
-  // The name of this member's pod, which may be empty. This pod and the other pods of its StatefulSet have priority if
-  // a list has too many pods to keep.
+  // The name of this member's pod, which may be empty. If the Kubernetes API returns more pods than discovery can
+  // track, the pods of this member's StatefulSet are kept first.
   std::string own_name;
   base::Duration backoff_min = base::milliseconds(800);
   base::Duration backoff_max = base::seconds(30);
