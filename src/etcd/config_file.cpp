@@ -81,8 +81,9 @@ class ConfigReader {
       return out_.refuse(place + (flag == nullptr ? "etcd has no such section" : "takes one value, or a list"));
     if (text->empty()) return;
     if (flag == nullptr || flag->name == "config-file" || flag->name == "help" || flag->name == "version") {
-      // Silently ignore unknown keys that are false. Also ignore skip-client-san-verification, which etcd accepts in
-      // both TLS sections although it checks only the names of peers.
+      // Silently ignore an unknown key whose value is "false", because it turns nothing on. Also ignore
+      // skip-client-san-verification in the TLS section for clients. etcd accepts it there, but the check that it
+      // disables applies only to peer certificates.
       if (*text == "false" || key == "skip-client-san-verification") return;
       if (key == "allowed-cn" && section.key == "client-transport-security") {
         return out_.refuse(place + "is not supported for clients: use allowed-hostname, or users and client-cert-auth");
@@ -98,8 +99,9 @@ class ConfigReader {
     const std::string name(flag->name);
     const std::string earlier = settings_.value_of(name, "");
     if (const std::string problem = settings_.set(*flag, *text); !problem.empty()) return out_.refuse(place + problem);
-    // A setting may appear twice, because tools write its old name, with the default value, next to its new name. Track
-    // the keys to distinguish that case from a repeated key.
+    // Some generated etcd configuration files set one flag under both its old "experimental-" name and its new name,
+    // and the new name must then win. Remember each YAML key, so that such a pair is not mistaken for the same key
+    // written twice.
     const bool is_repeated = !keys_.insert(std::string(section.key) + "/" + key).second;
     if (earlier.empty() || earlier == settings_.value_of(name, "")) return;
     if (flag->is_guard) return out_.refuse(place + "was given another value before");

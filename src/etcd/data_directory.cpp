@@ -23,8 +23,9 @@ bool holds_wal(const fs::path& folder) {
   return false;
 }
 
-// Links member/wal to `wal_dir`, and returns the initial members of etcd's data. The link lets every later reader find
-// the WAL, even a reader that is not given --wal-dir.
+// Makes member/wal in etcd's data directory a symlink to `wal_dir`, so that later readers find the WAL without
+// --wal-dir. If the directory comes from a snapshot restore, returns the --initial-cluster entries that the restore
+// recorded. Otherwise returns an empty list.
 std::vector<std::string> founders_with_link(const std::string& data_dir, const fs::path& link,
                                             const fs::path& wal_dir) {
   std::error_code error;

@@ -1,6 +1,6 @@
-// Whitewater's drop-in `etcd` binary uses this file to inspect the data directory before it starts a member. The
-// inspection blocks the calling thread, and changes nothing except in one case. If the directory holds data of the
-// original etcd with a separate --wal-dir, it links member/wal to that directory for the import.
+// Whitewater's drop-in `etcd` binary calls examine_data_directory() before it starts a member. The function blocks the
+// calling thread. It changes the disk only if the original etcd wrote the data and kept its WAL in a separate
+// --wal-dir. It then makes member/wal a symlink to --wal-dir, so that the import finds the WAL.
 #pragma once
 
 #include <string>

@@ -13,7 +13,8 @@ enum class Effect : std::uint8_t {
   interpreted,  // The flag is translated by dedicated code, such as that for listeners or logging.
   harmless,     // The flag is ignored. It asks for what Whitewater always does, or tunes a part that only etcd has.
   warned,       // The flag has no effect, and a warning tells the user so.
-  refused,      // The flag prevents the start, because it would be wrong to run without its effect.
+  // Whitewater refuses to start if this etcd flag is set, because it does not support the flag and must not ignore it.
+  refused,
 };
 
 struct Flag {

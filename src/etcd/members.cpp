@@ -24,7 +24,8 @@ std::vector<ListedMember> listed_members(const std::string& cluster, Translation
       out.refuse("--initial-cluster: " + item + " is not NAME=http://HOST:PORT");
       continue;
     }
-    // Make up a name if it is empty. `etcdctl member add` prints no name for another member that has not started yet.
+    // An --initial-cluster entry may have no name before its "=", because `etcdctl member add` prints none for members
+    // that have not started yet. Give such an entry a placeholder name.
     const std::string name = equals == 0 ? "unstarted" + std::to_string(members.size()) : item.substr(0, equals);
     if (std::ranges::count(members, name, &ListedMember::name) == 0) members.push_back({name, *address});
   }
@@ -82,8 +83,9 @@ void follow_data(const FoundData& data, Settings& settings, Translation& out) {
   if (settings.value_of("initial-cluster-state", "new") != "existing") return;
   // Restored data can only bootstrap a cluster and never joins one, so the state `existing` would wait forever.
   if (data.is_restored) settings.values["initial-cluster-state"] = "new";
-  // Support etcd's procedure for replacing a member: `member remove`, `member add` and `rm -r member`. The old data is
-  // moved aside only after the cluster has confirmed that its member was removed.
+  // To replace an etcd member, operators run `member remove`, `member add` and `rm -r member`. That last step does not
+  // delete Whitewater's own files. So let this member set those files aside and rejoin, once the cluster confirms that
+  // it was removed.
   if (data.was_wiped_like_etcd) out.add("rejoin-removed", "true");
 }
 

@@ -53,9 +53,11 @@ void add_by_table(const Settings& settings, Translation& out) {
   }
 }
 
-// Drops etcd's discovery flags, which matter only to a member without data. --discovery-srv is kept if this member has
-// no data yet. Unless the member is importing etcd's data, it is then set to join only. Without the flags it does not
-// know its peers, and would otherwise bootstrap a separate cluster.
+// Removes etcd's discovery flags from `settings`, because they matter only to a member without data. The exception is
+// --discovery-srv, which stays in effect while this member has no data.
+//
+// Without those flags the member does not know its peers, and could bootstrap a separate cluster. So removing a flag
+// also sets initial-cluster-state to "existing", unless the member is importing etcd's data.
 void pass_over_discovery(const FoundData& data, Settings& settings, Translation& out) {
   const bool is_import = std::ranges::count(out.arguments, "--import-etcd=true") > 0;
   for (const std::string name : {"discovery", "discovery-endpoints", "discovery-srv", "discovery-token"}) {
