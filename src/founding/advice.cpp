@@ -22,9 +22,11 @@ std::string FoundingFsm::step_for_silent(const std::vector<std::string>& names) 
          "answer; a network policy must allow the port from pod to pod";
 }
 
-// Returns advice for the operator if the members are numbered from a different ordinal than the bootstrap expects. For
-// example, pods numbered from 1 would wait forever for `first`, the name of pod 0. If discovery itself is failing, the
-// advice for that is returned instead. In all other cases the result is empty.
+// Returns advice for the operator if the pods' ordinals do not start where the bootstrap expects. `first` is the name
+// of the expected first pod. For example, pods numbered from 1 would wait forever for pod 0.
+//
+// If peer discovery is failing, returns the advice for that failure instead. Returns an empty string if neither problem
+// applies.
 std::string FoundingFsm::step_for_first(const Round& round, const std::string& first) const {
   if (!book_.next_step.empty()) return book_.next_step;
   std::uint32_t lowest = *ordinal_;

@@ -147,8 +147,8 @@ struct Refuse {
 struct PeerSeen {
   PeerInfo info;
 };
-// This action reports that the cluster that this member joined disappeared before it added this member. The owner must
-// start over with a new node id. The action is emitted only once.
+// This action reports that this member was waiting to be added to a cluster, and that the cluster has disappeared. The
+// caller must restart the bootstrap with a new node id. The action is emitted only once.
 struct Orphaned {
   base::ClusterId cluster_id;
 };
@@ -177,9 +177,9 @@ struct BootstrapStatus {
   // True if `other_cluster` takes precedence over this member's cluster, which therefore refuses clients (bootstrap
   // rule 8).
   bool is_outranked = false;
-  // True if a second cluster exists under the same service and is the one to keep, and this member can leave without
-  // breaking a quorum. That holds if this member is alone in its cluster, or if only the other cluster has a leader. If
-  // this member has never stored anything, it should then start over and join the other cluster.
+  // True if discovery has found a second cluster that takes precedence over this member's cluster, and this member can
+  // leave without breaking a quorum. Leaving is safe if this member is alone in its cluster, or if only the second
+  // cluster has a leader. A member that has never stored anything should then start over and join the second cluster.
   bool is_stray = false;
 };
 

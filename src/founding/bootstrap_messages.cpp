@@ -31,9 +31,9 @@ ByteWriter begin(std::string& out, Kind kind) {
   return writer;
 }
 
-// These constants pack ClusterFacts into the 64-bit wire field of `observed_hash`. That field is free when the sender
-// belongs to a cluster, because such a member never bootstraps. Earlier versions write 0 there for such a member and do
-// not read the field.
+// These constants pack ClusterFacts into one 64-bit field of the HELLO message. During the bootstrap, that field
+// carries PeerInfo::observed_hash. A sender that already belongs to a cluster has no such hash, so it reuses the field.
+// Earlier versions write 0 in that case, and ignore the value.
 constexpr std::uint64_t facts_are_stated = 1ULL << 63;
 constexpr std::uint64_t facts_have_data = 1ULL << 32;
 constexpr std::uint64_t facts_are_rebuilt = 1ULL << 33;

@@ -29,8 +29,9 @@ enum class MemberState : std::uint8_t {
   removed = 3,   // The member was removed from its cluster.
 };
 
-// The facts that a member reports about its cluster in HELLO. If two clusters answer under one service, these facts
-// decide which of them keeps serving clients.
+// The facts that a member reports about its cluster when peers poll each other with HELLO. If discovery finds members
+// of two separate clusters, for example behind one Kubernetes Service, these facts decide which cluster keeps serving
+// clients.
 struct ClusterFacts {
   // False if the sender runs an earlier version that does not send ClusterFacts. The other fields are then meaningless.
   bool is_stated = false;
@@ -40,7 +41,8 @@ struct ClusterFacts {
   std::uint32_t founded_at = 0;
   // True if the cluster was created from an abandoned cluster's data, by a restore or by force-new-cluster.
   bool is_rebuilt = false;
-  // True if the sender knows of another cluster under the same service that takes precedence over its own.
+  // True if the sender has discovered a second cluster among its peers, and its own cluster must stop serving clients
+  // in favour of that one.
   bool is_outranked = false;
   bool has_leader = false;  // True if the sender currently knows a leader.
   // True if the sender is the only member of its cluster, and the cluster was not created by force-new-cluster.
@@ -60,8 +62,8 @@ struct PeerInfo {
   MemberState state = MemberState::fresh;
   std::uint32_t expect = 0;  // The number of initial members that the sender expects, or 0 if none is configured.
   std::string token;
-  // The hash of the set of initial members that the sender has promised or bootstrapped with, or 0 if there is no such
-  // set.
+  // The hash of the initial members that the sender has agreed to bootstrap a cluster with, or has bootstrapped its
+  // cluster with. It is 0 if neither applies.
   std::uint64_t set_hash = 0;
   // The member_hash() of the initial members that the sender would bootstrap with, so that peers can check that they
   // agree (bootstrap rules 7 and 9). It is 0 if the sender has not chosen them yet. It is also 0 if they are simply

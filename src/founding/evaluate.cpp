@@ -67,8 +67,8 @@ void FoundingFsm::compare_origins(Round& round, const FounderSet& founders) cons
 
 // Removes superseded clusters from `round.clusters`, because a new member that sees two clusters joins neither. A
 // cluster is superseded if:
-// - it is a single member beside a working cluster (see is_stray()),
-// - it reports that it must give way to another cluster (`is_outranked`), or
+// - it has only one member, and another cluster has several members and a leader (see is_stray()),
+// - it reports that it has stopped serving clients in favour of another cluster (`is_outranked`), or
 // - another cluster was created more recently by a restore or by force-new-cluster.
 void FoundingFsm::leave_out_replaced(Round& round) const {
   for (const auto& [id, witness] : round.clusters) {
@@ -91,15 +91,15 @@ void FoundingFsm::leave_out_replaced(Round& round) const {
 }
 
 void FoundingFsm::remember_clusters(const Round& round) {
-  // A cluster that was created by a restore or by force-new-cluster is meant to replace an earlier one. So if this
-  // member sees such a cluster, or holds restored data itself, it forgets the clusters that answered its earlier HELLO
-  // requests.
+  // A cluster in `clusters_seen_` keeps this member from bootstrapping or from joining any other cluster. But a restore
+  // or force-new-cluster is meant to replace the earlier cluster. So clear the set if this member holds restored data,
+  // or if the only cluster that answers was created in one of those ways.
   const bool sees_rebuilt = round.clusters.size() == 1 && round.clusters.begin()->second->cluster.is_rebuilt;
   if (!options_.origin.empty() || sees_rebuilt) clusters_seen_.clear();
   for (const base::ClusterId id : round.given_up) clusters_seen_.erase(id);
-  // When two clusters meet, one without data dissolves automatically, and may vanish before this member learns of that.
-  // So while any cluster answers, forget the silent clusters that have no data. This cannot cause a second bootstrap,
-  // because this member never bootstraps while it knows of a cluster.
+  // If two clusters discover each other and one has no data, the members of the empty one move to the other. This
+  // member must not keep waiting for the empty cluster. So while any cluster answers, forget the empty clusters that no
+  // longer answer. The answering cluster stays in `clusters_seen_`, and still prevents a second bootstrap.
   if (!round.clusters.empty()) {
     std::erase_if(clusters_seen_, [this](base::ClusterId id) { return !clusters_with_data_.contains(id); });
   }
@@ -197,7 +197,8 @@ void FoundingFsm::evaluate(base::Instant now) {
   remember_clusters(round);
   waiting_ = round.waiting;
   forget_heard(now, round);
-  // If the set of initial members is incomplete or in conflict, the wait for a stable set starts over.
+  // A bootstrap needs the same initial members to answer for a while. Restart that wait if a member is missing, or if
+  // member names conflict, for example because two are equal.
   if (!proposal.obstacle.empty() || !round.conflict.empty()) settling_ = {};
   const bool is_told = is_inferring() || (proposal.obstacle.empty() && proposal.basis != Basis::count);
   observed_hash_ = is_told && meta_.state == MemberState::fresh ? member_hash(proposal.set) : 0;
@@ -208,8 +209,8 @@ void FoundingFsm::evaluate(base::Instant now) {
   } else {
     evaluate_follower(now, round, std::move(proposal));
   }
-  // Schedule the next round for the earliest time at which the set of initial members can count as stable. If that
-  // round decides nothing, the usual backoff applies again.
+  // A bootstrap needs the same initial members to answer for settle_time(). Poll the peers again as soon as that time
+  // has passed, even if the backoff is longer. Later polls follow the usual backoff.
   const auto settled_at = settling_since_ + settle_time();
   if (!settling_.empty() && round_started_ < settled_at)
     next_round_ = std::min(next_round_, std::max(now + base::milliseconds(1), settled_at));
@@ -294,8 +295,8 @@ void FoundingFsm::evaluate_single(base::Instant now) {
       return set_status(BootstrapPhase::looking, listed.obstacle, listed.next_step);
     }
   }
-  // With a list of peers, the list determines which member bootstraps alone. In a StatefulSet, only the pod with the
-  // first ordinal may do so.
+  // In a StatefulSet, only the pod with the first ordinal may bootstrap a cluster of one. This rule does not apply if
+  // the operator has configured a static list of peers.
   if (!book_.is_list && ordinal_.value_or(first_ordinal()) != first_ordinal()) {
     const auto first = std::string(discovery::stem_of(options_.name)) + "-" + std::to_string(first_ordinal());
     return set_status(BootstrapPhase::looking,
@@ -324,8 +325,9 @@ void FoundingFsm::evaluate_single(base::Instant now) {
 // Evaluates a round of HELLO answers on a coordinator that has prepared a set of initial members but has not committed
 // it. No other member can have committed the set, because the coordinator always commits first.
 void FoundingFsm::evaluate_coordinator(base::Instant now, const Round& round, Proposal proposal) {
-  // If the cluster that this member is about to bootstrap already exists, this member committed the bootstrap earlier
-  // and was then restored from an older copy of its disk. Commit it again.
+  // The cluster that this member is preparing to bootstrap may already be running. This member must then have completed
+  // the bootstrap earlier, and its disk was later rolled back to an older copy. Record again that it belongs to that
+  // cluster.
   if (round.clusters.contains(cluster_id_of(prepared_))) return commit_own();
   if (maybe_join(round)) return;
   if (options_.join_only) return drop_preparation("this member only joins a cluster that exists");
@@ -342,9 +344,9 @@ void FoundingFsm::evaluate_coordinator(base::Instant now, const Round& round, Pr
       return drop_preparation("the founders are not those of the prepared set any more, or not at its addresses");
     }
   }
-  // If member names have no ordinals, the initial members are all known peers, so they cannot be determined while a
-  // peer is silent. The check above then cannot abort an outdated bootstrap attempt. Report the silent peer, with
-  // advice for the operator.
+  // If member names have no ordinals, every known peer counts as an initial member. One peer too many, even a silent
+  // one, then makes it impossible to tell whether the members that this coordinator proposed are still right. The
+  // bootstrap may be stuck, so report the problem with advice for the operator.
   if (!ordinal_ && proposal.basis == Basis::seen && !proposal.next_step.empty()) {
     return set_status(BootstrapPhase::preparing, "waiting for the founders' promises; " + proposal.obstacle,
                       proposal.next_step);
@@ -358,9 +360,9 @@ void FoundingFsm::evaluate_follower(base::Instant now, const Round& round, Propo
   if (round.clusters.contains(cluster)) return commit_own();
   const auto& coordinator = prepared_.founders.front();
   if (const auto it = round.infos.find(coordinator.node_id); it != round.infos.end()) {
-    // The coordinator of the bootstrap commits before any other member, and its HELLO response shows that it has not
-    // committed. If it is no longer prepared for the same initial members either, it has aborted this bootstrap
-    // attempt.
+    // The coordinator of the bootstrap's two-phase commit has answered, and does not belong to the new cluster yet. No
+    // other member can have committed, because the coordinator commits first. If the coordinator is also no longer
+    // prepared for the same initial members, it has aborted the bootstrap, and this member can abort too.
     const bool is_bound = it->second.state == MemberState::prepared && it->second.set_hash == meta_.set_hash;
     if (!is_bound) return drop_preparation("the coordinator took its set of founders back");
     return set_status(BootstrapPhase::preparing,

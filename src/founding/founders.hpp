@@ -46,9 +46,10 @@ struct FounderSet {
   [[nodiscard]] base::NodeId coordinator() const;
 };
 
-// Returns the token that a member uses during the bootstrap. It is `token` combined with `origin`, the hash of the
-// member's restored data, or just `token` if `origin` is empty. Every version requires equal tokens, so members with
-// different restored data never bootstrap together, even if one of them predates restores.
+// Returns the token that members compare during the bootstrap. It combines the configured `token` with `origin`, the
+// hash of the member's restored data, and is just `token` if `origin` is empty. Members bootstrap together only if
+// their tokens are equal, so they must hold the same restored data. This also keeps out older Whitewater versions that
+// know nothing about restores.
 [[nodiscard]] std::string founding_token(const std::string& token, const std::string& origin);
 // The inverse of founding_token(). Given its result `founding` and the plain `token`, returns the hash of the restored
 // data, or an empty string if there is no restored data. Returns nullopt if `founding` was made from a different token.

@@ -88,8 +88,8 @@ void FoundingFsm::on_tick(base::Instant now) {
 }
 
 void FoundingFsm::on_new_peer(base::Instant now) {
-  // A list of peers with a single entry counts as the operator's confirmation that a cluster of one is intended. An
-  // "expect" of 1 in a peers file does not.
+  // Bootstrapping a cluster of one needs the operator's confirmation. A static list of peers with a single entry counts
+  // as that confirmation, because the operator wrote the list.
   if (book_.is_list && book_.states_one && given_expect_ == 0 && may_change_terms()) {
     options_.expect = 1;
     options_.single = true;
@@ -98,8 +98,8 @@ void FoundingFsm::on_new_peer(base::Instant now) {
   next_round_ = std::min(next_round_, std::max(now, round_started_ + options_.poll_min));
 }
 
-// Returns true if the number of initial members and the token may change now. A member that has given its promise to a
-// coordinator keeps the number and the token under which it promised.
+// Returns true if the expected number of initial members and the bootstrap token, which identifies the deployment, may
+// change now. Both are frozen once this member has agreed to another member's proposal to bootstrap a cluster.
 bool FoundingFsm::may_change_terms() const {
   const bool is_bound = meta_.state == MemberState::prepared && !is_coordinator();
   return is_bootstrapping() && !is_bound && !persisting_;

@@ -36,8 +36,8 @@ class FoundingFsm {
   bool on_reached_itself(base::Instant now, std::uint64_t exchange_id);
   // Handles a HELLO request from a peer.
   void on_hello(base::Instant now, const PeerInfo& sender);
-  // Brings the next round of HELLO requests forward, because the peer that advertises `address` has contacted this
-  // member.
+  // Polls the peers sooner than planned. Call it when the peer at `address` has contacted this member, because that
+  // peer is then probably up and can answer.
   void hasten(base::Instant now, const base::HostPort& address);
   // Handles a PREPARE, COMMIT or ABORT request. The reply is a SendReply action with the same id, which is emitted
   // either at once or after a Persist has completed.
@@ -94,19 +94,21 @@ class FoundingFsm {
     std::set<base::ClusterId> given_up;
     // The answers of the peers whose names differ from this member's name only in the ordinal, keyed by that ordinal.
     std::map<std::uint32_t, std::vector<const PeerInfo*>> ordinals;
-    // A message for the operator. It is set if a peer has joined a cluster but has not been added to it yet. That
-    // cluster may still exist, so this member must not bootstrap a new one.
+    // A message for the operator. It is set if a peer is waiting for an existing cluster to add it to the Raft
+    // configuration. That cluster may still be running, so this member must not bootstrap a new one.
     std::string waiting;
     // A message for the operator about conflicting member names, or empty if there are none. Names conflict if they are
     // equal, or if they come from different StatefulSets, such as "a-0" and "b-1".
     std::string conflict;
     std::string conflict_step;  // Advice on how to resolve `conflict`. It is empty if the general advice applies.
-    std::string mismatch;       // A status message, set if a peer has a different member count, token or restored data.
-    // True if `mismatch` may resolve by itself, for example because the peer has not read its StatefulSet's replica
-    // count yet.
+    // A message for the operator. It is set if a peer cannot bootstrap with this member, because the two differ in the
+    // expected number of members, in the configured bootstrap token, or in the backup that they restored.
+    std::string mismatch;
+    // True if the difference between a peer's bootstrap settings and this member's may resolve by itself. For example,
+    // the peer may not have read its StatefulSet's replica count yet.
     bool may_mismatch_pass = false;
   };
-  // The evidence from which a member concludes that a set contains all initial members.
+  // How a member knows that it has found all initial members of the cluster that it is about to bootstrap.
   enum class Basis : std::uint8_t {
     count,  // The number N of initial members is configured, and they are named NAME-0 to NAME-(N-1).
     // The initial members are given by a list of peers, or by their number and the StatefulSet's first ordinal.
@@ -143,9 +145,12 @@ class FoundingFsm {
   struct PendingPersist {
     std::uint64_t id = 0;
     BootstrapMeta meta;
-    // The id of the PREPARE, COMMIT or ABORT request to acknowledge once `meta` is durable, if any.
+    // The id of the peer's request that caused this write of the bootstrap state, if any. The request is acknowledged
+    // once the write is durable.
     std::optional<std::uint64_t> request_id;
-    std::optional<FounderSet> aborts;  // If set, the initial members to which ABORT is sent once `meta` is durable.
+    // Set if this write records that the coordinator has abandoned a bootstrap attempt. It lists the attempt's initial
+    // members, which are notified once the write is durable.
+    std::optional<FounderSet> aborts;
     // The members of the cluster that this member is joining. They are reported in the Join action once `meta` is
     // durable.
     std::vector<core::Member> members;
@@ -209,8 +214,8 @@ class FoundingFsm {
                           const std::string& remark);
   [[nodiscard]] std::string step_for_count(const Round& round) const;
 
-  // These functions bootstrap without a configured member count, and check that every initial member sees the same set
-  // (infer.cpp).
+  // These functions bootstrap a cluster without a configured member count. They also check that all members agree on
+  // who the initial members are (infer.cpp).
   void evaluate_inferred(base::Instant now, const Round& round, Proposal proposal);
   [[nodiscard]] std::string obstacle_to_inferring(const Round& round) const;
   [[nodiscard]] std::string describe_disagreement(const Round& round, const FounderSet& set) const;
@@ -245,7 +250,8 @@ class FoundingFsm {
   void send(base::Instant now, Pending pending, BootstrapRequest request);
   void set_status(BootstrapPhase phase, std::string reason, std::string next_step = {});
 
-  // The options. Their `expect` is updated to the number of initial members that is currently in effect.
+  // The bootstrap options. `options_.expect`, the number of initial members, can change later, for example when the
+  // StatefulSet's replica count becomes known.
   BootstrapOptions options_;
   // The number of initial members that the operator has configured. If it is 0, the number is inferred or comes from
   // on_expect_stated().
@@ -278,15 +284,15 @@ class FoundingFsm {
   // differs, the polling backoff is reset.
   std::string last_picture_;
 
-  // The initial members seen in the last round, which must stay the same until the bootstrap. The set is empty if that
-  // round did not yield a complete set.
+  // The initial members that the latest poll of the peers found, or an empty set if some were missing. The bootstrap
+  // starts only after later polls have found the same members for settle_time().
   FounderSet settling_;
   base::Instant settling_since_;
   std::uint32_t settling_rounds_ = 0;
   Basis settling_basis_ = Basis::count;
-  // The member_hash() of the initial members that this member would bootstrap with, which it sends in HELLO so that
-  // peers can compare. It is 0 once this member is in the state `prepared`. It is also 0 if they are simply NAME-0 to
-  // NAME-(expect-1), which needs no comparison.
+  // The member_hash() of the initial members that this member would bootstrap with. Peers compare this hash to check
+  // that they have chosen the same members. The hash is 0 once this member is in the state `prepared`. It is also 0 if
+  // the member count is configured and the pods are numbered from 0, because the choice is then unambiguous.
   std::uint64_t observed_hash_ = 0;
   std::set<base::ClusterId> clusters_seen_;
   // The clusters that may hold keys. A cluster is included if one of its members has said so in HELLO, or runs a

@@ -30,8 +30,9 @@ void FoundingFsm::on_member_heard(base::Instant now, base::ClusterId cluster_id,
   }
 }
 
-// Brings the next round of HELLO requests forward, because a peer that has connected to this member is probably
-// reachable by now. This happens at most once a second, because connections may work in one direction only.
+// Polls the peers sooner than planned, because a peer that has connected to this member is probably reachable by now.
+// If connections work in one direction only, the peer keeps connecting but never answers. The limit of once a second
+// keeps that from causing constant polling.
 void FoundingFsm::hasten(base::Instant now, const base::HostPort& address) {
   const auto known = answers_.find(address);
   const bool answers_already = known != answers_.end() && (known->second.info || known->second.is_pending);
@@ -45,9 +46,9 @@ void FoundingFsm::hear_member(base::Instant now, base::ClusterId cluster_id, con
   // If the sender belongs to the very cluster that this member is prepared to bootstrap, the coordinator must have
   // committed the bootstrap. Commit it here too, without waiting for COMMIT.
   if (meta_.state == MemberState::prepared && cluster_id == cluster_id_of(prepared_)) commit_own();
-  // A connection from an existing cluster normally blocks the bootstrap. A member with restored data ignores it,
-  // because that data is meant to replace a cluster. Only a cluster that responds to this member's own HELLO blocks it
-  // (bootstrap rule 10).
+  // Contact from a member of an existing cluster normally blocks the bootstrap. Ignore the contact if this member holds
+  // restored data, because that data is meant to replace the old cluster. The bootstrap is still blocked if the old
+  // cluster answers when this member polls its peers (bootstrap rule 10).
   if (!options_.origin.empty()) return;
   // Remember that the sender's cluster exists. If `heard_` is full, overwrite another cluster's entry. That is safe,
   // because this member does not bootstrap as long as `heard_` has any entry.
@@ -63,9 +64,9 @@ std::string FoundingFsm::describe_heard() const {
          "it is answered, and founds nothing before that cluster is silent and every known peer answers without it";
 }
 
-// Forgets the clusters that once contacted this member and no longer exist. For example, when all pods are deleted at
-// once, the last old pod may contact the first new pod before it exits. Every existing pod must answer before a cluster
-// is forgotten, because a silent pod may belong to that cluster.
+// Forgets the clusters that once contacted this member and no longer exist, because they would block the bootstrap
+// forever. This happens when all pods are deleted at once, and an old pod contacts a new pod just before exiting. A
+// cluster is forgotten only if every existing pod answers, because a silent pod may belong to it.
 void FoundingFsm::forget_heard(base::Instant now, const Round& round) {
   if (round.infos.empty() || !round.clusters.empty() || !round.waiting.empty()) return;
   for (const auto& [address, known] : book_.discovered) {

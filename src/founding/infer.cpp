@@ -1,9 +1,9 @@
 #include "base/assert.hpp"
 #include "founding/founding_fsm.hpp"
 
-// This file implements the bootstrap without a configured number of initial members (bootstrap rule 7). The initial
-// members are then all members that answer. The checks must therefore rule out that some member is still missing or
-// already belongs to a cluster.
+// This file implements the bootstrap without a configured number of initial members (bootstrap rule 7). Each member
+// polls the peers that discovery finds, and takes all that respond as the initial members. The code here must therefore
+// rule out that a peer is still missing or already belongs to a cluster.
 namespace whitewater::founding {
 
 namespace {
@@ -57,8 +57,8 @@ std::string FoundingFsm::obstacle_to_inferring(const Round& round) const {
     return known.name + " is known and does not answer (" + describe_silence(known.name) +
            "); it may belong to a cluster, so nothing is founded; " + seen;
   }
-  // Require consecutive ordinals from 0. Any two sets of initial members then share member 0, which promises only one
-  // set at a time.
+  // Require consecutive ordinals from 0, so that every possible group of initial members includes member 0. Member 0
+  // takes part in only one bootstrap at a time, so two groups cannot each create a cluster.
   for (std::uint32_t i = 0; i < ordinals.size(); ++i) {
     if (has(i)) continue;
     const auto name = stem + "-" + std::to_string(i);

@@ -90,8 +90,8 @@ FoundingFsm::Proposal FoundingFsm::propose_names(const Round& round, const std::
   return proposal;
 }
 
-// Proposes the entries of the configured list of peers as the initial members. Their names need not be numbered from 0,
-// because all members have the same list and so choose the same initial members.
+// Proposes the entries of the configured list of peers as the initial members. Their names can be arbitrary, because
+// all members have the same list and so choose the same initial members.
 FoundingFsm::Proposal FoundingFsm::propose_listed() const {
   Proposal proposal;
   proposal.basis = Basis::stated;
@@ -190,12 +190,12 @@ FoundingFsm::Proposal FoundingFsm::propose_everybody(const Round& round) const {
   return proposal;
 }
 
-// Proposes the members with ordinals 1 to `expect`, if exactly those exist and no member 0 is known. Machines are often
-// numbered from 1, and pods can be too (spec.ordinals.start).
+// Proposes the members with ordinals 1 to `expect` as the initial members, if exactly those exist and no member 0 is
+// known. Machines are often numbered from 1, and pods can be too (spec.ordinals.start).
 //
-// This cannot create two clusters. A group that begins at 1 overlaps a group that begins at 0, and a member takes part
-// in only one bootstrap at a time. A higher start would be unsafe: new pods could bootstrap a cluster of their own
-// while the first pods are slow to start.
+// This cannot create two clusters, even if a member 0 exists unseen. Its bootstrap would need member 1 too, and a
+// member takes part in only one bootstrap at a time. Accepting any first ordinal would be unsafe: with `expect` = 3,
+// pods 3 to 5 could create one cluster and pods 0 to 2 another.
 std::optional<FoundingFsm::Proposal> FoundingFsm::propose_from_one(const Round& round) const {
   if (stated_first_) return std::nullopt;
   std::set<std::uint32_t> ordinals{*ordinal_};

@@ -58,7 +58,8 @@ struct PeerBook {
   std::string name;
   std::string advertise;
   std::map<base::HostPort, Known> discovered;
-  // The peers that have sent HELLO with this member's token, or have tried to open a Raft connection to this member.
+  // The peers that have contacted this member. Each has either sent a bootstrap request with the same --bootstrap-token
+  // as this member's, or tried to open a Raft connection.
   std::map<base::HostPort, Contact> contacts;
   // The addresses that lead to this member, in addition to its advertised address.
   std::set<base::HostPort> own_addresses;

@@ -82,8 +82,8 @@ void FoundingFsm::on_persisted(base::Instant now, std::uint64_t persist_id) {
   reset_round(now);
   switch (meta_.state) {
     case MemberState::fresh:
-      // The configured number of initial members cannot change while this member is prepared for a bootstrap. It no
-      // longer is, so apply any deferred change now.
+      // This member has just abandoned a bootstrap attempt. If the configured number of initial members changed during
+      // that attempt, the change was deferred, so apply it now.
       (void)follow_given_expect();
       set_status(BootstrapPhase::looking, done.reason);
       if (done.aborts) send_aborts(now, *done.aborts);
@@ -268,8 +268,9 @@ void FoundingFsm::on_ack(base::Instant now, const Pending& pending, const Ack& a
   if (ack.node_id != pending.node) return on_drive_failed(now, pending, "another member answers at its address");
   if (!ack.accepted) {
     on_drive_failed(now, pending, ack.reason);
-    // If the refusing peer belongs to a cluster, start a round of HELLO requests instead of joining right away. Only a
-    // complete round shows whether there are two clusters.
+    // The peer has rejected this member's bootstrap request. If the peer already belongs to a cluster, poll all peers
+    // now instead of joining that cluster right away. Another peer may belong to a different cluster, and this member
+    // must then join neither.
     if (!ack.cluster_id.is_zero() && is_bootstrapping()) next_round_ = std::min(next_round_, now);
     return;
   }
@@ -317,9 +318,9 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
   if (!clusters_seen_.empty()) return options_.name + " has seen cluster " + base::to_hex(*clusters_seen_.begin());
   if (!heard_.empty()) return options_.name + " was contacted by " + heard_.begin()->second.who;
   if (!waiting_.empty()) return waiting_;
-  // Skip the checks against this member's options if it has already accepted a PREPARE for the same initial members.
-  // After a restart it may not know the expected member count and the bootstrap token yet, because the file that
-  // specifies them can appear late.
+  // If this member has already agreed to bootstrap with the same initial members, do not check them against its options
+  // again. After a restart, the expected member count and the bootstrap token may still be unknown, because they can
+  // come from a peers file that is written late.
   const bool is_promised = set_hash(set) == meta_.set_hash;
   if (!is_promised && options_.join_only) return options_.name + " only joins a cluster that exists";
   if (!is_promised && lacks_restore()) return options_.name + " waits for restored data";
@@ -337,8 +338,8 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
     if (auto reason = refusal_of_unseen(set); !reason.empty()) return reason;
   }
   if (meta_.state == MemberState::fresh) return {};
-  // This member has already accepted a PREPARE. Only a newer PREPARE from the same sender may replace it. Any other
-  // sender has to wait until the earlier bootstrap attempt is aborted.
+  // This member has already agreed to one coordinator's proposal to bootstrap a cluster. Only a newer proposal from the
+  // same coordinator may replace it. Any other coordinator has to wait until the first one aborts.
   if (prepared_.coordinator() != prepare.sender) return options_.name + " promised another set of founders";
   if (set.attempt < prepared_.attempt) return "this is an older attempt than the one promised";
   if (set.attempt == prepared_.attempt && set_hash(set) != meta_.set_hash) return "two sets under one attempt";
@@ -348,7 +349,9 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
 void FoundingFsm::on_prepare(std::uint64_t request_id, const Prepare& prepare) {
   if (auto reason = refusal_of_prepare(prepare); !reason.empty()) return answer(request_id, false, std::move(reason));
   if (meta_.state == MemberState::prepared && prepared_.attempt == prepare.set.attempt) {
-    return answer(request_id, true, {});  // This PREPARE is a retry, and this member has already stored it durably.
+    // The coordinator has resent a bootstrap proposal that this member has already stored durably, so just acknowledge
+    // it again.
+    return answer(request_id, true, {});
   }
   PendingPersist pending;
   pending.meta = {MemberState::prepared, {}, set_hash(prepare.set), encode(prepare.set)};

@@ -16,12 +16,14 @@ struct Contender {
 // Returns the facts that `member` has reported about its cluster, and fills in what earlier versions do not send.
 [[nodiscard]] ClusterFacts facts_of(const PeerInfo& member);
 
-// Returns true if the cluster has a working majority, as shown by its having a leader. A single member is trivially its
-// own majority, so it counts only if force-new-cluster created it.
+// Returns true if the cluster has a leader, which shows that a majority of its members works. A cluster of one does not
+// count, because a single member can always elect itself. The exception is a cluster that force-new-cluster created,
+// because the operator has then chosen that member to carry on.
 [[nodiscard]] inline bool is_majority(const ClusterFacts& facts) { return facts.has_leader && !facts.is_lone; }
 
-// Returns true if `one` is a single-member cluster that must give way to the working cluster `beside`. Such a member is
-// probably a trial, or a backup that was restored by mistake. Returns false if `one` holds data and `beside` does not.
+// Returns true if the cluster `one` must stop serving clients because it has a single member, while the cluster
+// `beside` has a working majority. The single member was probably started as a test, or from a backup that was restored
+// by mistake. Returns false if only `one` holds data.
 [[nodiscard]] bool is_stray(const ClusterFacts& one, const ClusterFacts& beside);
 
 // Returns the reason why cluster `a` takes precedence over cluster `b`, worded as the end of a sentence about `a`.
