@@ -13,8 +13,9 @@ namespace {
 // response to a client that has half-closed the connection.
 constexpr base::Duration first_look_delay = base::milliseconds(250);
 
-// Presence waits until a request is ready or its client has disconnected, which it checks periodically. Most requests
-// finish long before the first check, so they pay only for arming a Deadline.
+// Notifies the event `news` when the service calls on_ready() for an HTTP request, or when the request's client has
+// disconnected. A timer checks the client's socket periodically. Most requests finish long before the first check, so
+// they pay only for arming the timer.
 struct Presence final : service::PendingCall::Listener {
   Presence(net::Executor executor, net::Watchdog& watchdog, int socket)
       : news(std::move(executor)), look(watchdog, [this, socket] {

@@ -78,8 +78,8 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
     services_.note_refusal(*method, decoded.error().code);
     response = to_response(api::to_answer(decoded.error()));
   } else {
-    // Free the raw body now that it is decoded. The connection keeps charging the body's size until the response is
-    // sent, which accounts for the decoded request.
+    // Free the raw body now that it is decoded. The body's size still counts against the server's memory budget until
+    // the response is sent. That amount now stands in for the memory of the decoded request.
     context.request_bytes = std::exchange(request.body, {}).size();
     const bool only_reads = std::holds_alternative<kv::RangeRequest>(*decoded);
     auto outcome = co_await await_while_connected(services_.open(*method, *decoded, context), request.connection,
