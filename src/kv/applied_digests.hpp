@@ -33,9 +33,9 @@ class AppliedDigests {
   // Returns the applied index at which this store was opened. between() accepts this index for as long as the store is
   // open.
   [[nodiscard]] base::Index first() const { return first_; }
-  // Returns the latest applied index that is a multiple of lasting_step, or first() if that is later. The store's
-  // hashes for such an index are kept for about a million more entries, so a slow comparison between members can still
-  // use them.
+  // Returns a recent applied index at which members can compare the hashes of their stores, even if the comparison is
+  // slow. It is the latest multiple of lasting_step, or first() if that is later. The hashes at those multiples are
+  // kept until about a million more log entries have been applied.
   [[nodiscard]] base::Index lasting() const;
   // Returns a digest that is equal on two members if the entries in (after, upto] had the same effects on both and
   // their state at `upto` is the same. `after` may equal `upto`. Returns nullopt if no digest is kept for one of the

@@ -57,8 +57,8 @@ class AuthTable {
   // Returns true if auth is enabled but there is no token key. This happens only in a restored store, because backups
   // do not contain the key. Enabling auth again sets a new key.
   [[nodiscard]] bool lacks_token_key() const { return is_enabled() && settings_.token_key.empty(); }
-  // Returns a value that differs after every change to the table. The auth revision cannot serve this purpose, because
-  // etcd does not raise it when auth is enabled.
+  // Returns a value that differs after every change to the users, roles or auth settings. The auth revision cannot
+  // serve this purpose, because etcd's AuthEnable request does not increment it.
   [[nodiscard]] RecordId version() const { return settings_place_.record; }
   [[nodiscard]] const std::map<std::string, UserEntry, std::less<>>& users() const { return users_; }
   [[nodiscard]] const std::map<std::string, RoleEntry, std::less<>>& roles() const { return roles_; }
@@ -92,8 +92,8 @@ class AuthTable {
   Refusal grow(const AuthRecord& record, const Replace& replace);
   void erase(Place place, const Replace& replace);
   void raise_revision(const Replace& replace);
-  // Copies `record` into the in-memory table, and returns the Place that tracks its stored id, size and digest. The
-  // Place is left unchanged, so the caller must update it.
+  // Stores the user, role or auth settings from `record` in this object, without writing to disk. Returns that item's
+  // Place, which the caller must update with the id, size and digest of the record on disk.
   Place& enter(const AuthRecord& record);
 
   AuthSettings settings_;

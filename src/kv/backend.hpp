@@ -64,8 +64,8 @@ enum class Caching : std::uint8_t {
 
 enum class WriteMode : std::uint8_t {
   may_refuse,  // The write returns false instead of waiting for background work.
-  // The write waits until the backend's flushes and compactions have caught up. It is refused only while the disk is
-  // full, because waiting would not help then.
+  // In this mode, Backend::write() blocks until the backend's flushes and compactions have caught up. A full disk is
+  // the one exception: waiting would not help, so the call still returns false.
   must_accept,
 };
 
@@ -169,8 +169,8 @@ class BackgroundWrite {
   virtual ~BackgroundWrite() = default;
 
   [[nodiscard]] virtual bool is_running() const = 0;
-  // Waits for the write to end. The write itself never waits for background work. Returns false if it was refused, as
-  // Backend::write() does.
+  // Blocks until the background thread has finished this write. Returns false if the backend refused the write, because
+  // its flushes and compactions lag or the disk is full. Nothing has changed in that case.
   [[nodiscard]] virtual bool finish() = 0;
 };
 
@@ -178,8 +178,8 @@ class Backend {
  public:
   virtual ~Backend() = default;
 
-  // Returns the meta record of the last group that was written. Right after opening, that is the last group that
-  // survived on disk.
+  // Returns the store's metadata, such as its applied index and revision, as of the last write. Right after opening,
+  // that is the last write that survived on disk.
   [[nodiscard]] virtual StoreMeta meta() const = 0;
   // Returns true if neither a record nor a meta record has ever been written.
   [[nodiscard]] virtual bool is_empty() const = 0;
@@ -188,8 +188,8 @@ class Backend {
   // but it pins write buffers and files as long as it exists.
   [[nodiscard]] virtual std::unique_ptr<BackendView> open_brief_view() const { return open_view(); }
   // Opens a reader for whatever can still be read from a damaged backend, including unflushed writes. This permanently
-  // stops the backend's writes and background work. The result must be destroyed under the same rules as a BackendView.
-  // Returns null if the meta record is not known.
+  // stops the backend's writes and background work. The reader must be destroyed on the backend's thread, and before
+  // the backend. Returns null if the backend has records but no store metadata, such as the applied index.
   [[nodiscard]] virtual std::unique_ptr<Remains> open_remains() = 0;
   // Visits every record in ascending order of id.
   virtual void for_each(const std::function<void(RecordId, std::string_view)>& visit) const = 0;

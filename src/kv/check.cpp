@@ -12,10 +12,11 @@ namespace {
 
 using Refusal = std::optional<ErrorCode>;
 
-// The set of keys that the deletions in one branch of a transaction cover. The ranges are kept disjoint, so a lookup
-// has to examine only one range. A range whose end is not greater than its begin covers nothing. That includes a
-// range_end of "\0", which normally means "all keys from here on", because etcd's check for duplicate keys ignores it
-// too.
+// The set of keys that the deletions in one branch of a transaction cover. It is used to reject a branch that both puts
+// and deletes a key. The ranges are kept disjoint, so a lookup has to examine only one range.
+//
+// A range whose end is not greater than its begin counts as empty. This includes a range_end of "\0", which normally
+// means "all keys from here on". etcd's check for duplicate keys treats such a range as empty too.
 class DeletedKeys {
  public:
   void add(const DeleteRangeRequest& request) {

@@ -24,8 +24,8 @@ inline constexpr std::size_t txn_operations_max = 128;
                                                      std::size_t operations_max = txn_operations_max);
 // Always accepts the request, because etcd checks a compaction's revision only when it is applied.
 [[nodiscard]] std::optional<ErrorCode> check_request(const CompactionRequest& request);
-// Checks a put, delete or transaction, and accepts every other command. Lease commands need no check here, because the
-// members create and check them.
+// Validates a put, delete or transaction like the overloads above, and accepts every other command. Lease commands do
+// not come directly from clients. The server builds them itself and validates them at that point.
 [[nodiscard]] std::optional<ErrorCode> check_request(const Command& command);
 
 // Returns true if neither branch writes, at any nesting level. Such a transaction is served by Store::begin_read and

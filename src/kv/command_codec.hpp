@@ -32,8 +32,8 @@ inline constexpr std::size_t ordinary_command_bytes_max = 2UL << 20;
 }
 // The maximum number of leases that one command may list.
 inline constexpr std::size_t lease_list_max = 65536;
-// The maximum nesting depth of transactions. The limit of 128 operations, which nested transactions share, allows 129
-// levels (check.hpp).
+// The maximum nesting depth of transactions. Each nested transaction uses up at least one of the 128 operations that a
+// request may have (check.hpp). That allows 128 nested levels plus the outermost one.
 inline constexpr std::size_t txn_depth_max = 129;
 
 // Encodes `command`, which must have passed check_request. It must have no empty operation, no list of more than 65535

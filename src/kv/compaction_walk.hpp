@@ -39,12 +39,16 @@ class CompactionWalk {
  private:
   static constexpr Revision period_revisions = 1024;
 
-  // The obsolete records of `period_revisions` consecutive revisions. Each key's records are listed, and so erased,
-  // from oldest to newest. A crash while erasing therefore only shortens a key's history, and leaves no gap in it. To
-  // save memory, `firsts` holds one bit for each revision as long as all records have sub-revision 0.
+  // The ids of the records that a compaction will erase from one span of `period_revisions` consecutive revisions. Each
+  // key's records are erased from oldest to newest, so a crash leaves no gap in a key's history.
+  //
+  // Most revisions change only one key, whose record has sub-revision 0. While that is true of all listed records, they
+  // are stored compactly as one bit per revision in `firsts`.
   struct Period {
     std::bitset<period_revisions> firsts;
-    std::vector<RecordId> ids;  // The explicit list of records. Once it is non-empty, `firsts` is no longer used.
+    // The ids of the obsolete records to erase. It stays empty as long as the bitmap `firsts` can represent them all,
+    // and replaces the bitmap after that.
+    std::vector<RecordId> ids;
     std::size_t erased_count = 0;
 
     void list_firsts(Revision number);
@@ -57,7 +61,7 @@ class CompactionWalk {
 
   Revision compacted_;
   bool may_be_erased_;
-  std::string cursor_;  // The key at which the next step resumes.
+  std::string cursor_;  // The key at which the compaction resumes its search of the key index for obsolete records.
   bool has_more_keys_ = true;
   // The records that were dropped from the index but are not yet erased from the backend.
   std::map<Revision, Period> gathered_;

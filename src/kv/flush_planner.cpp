@@ -15,9 +15,9 @@ bool FlushPlanner::maybe_hold(const WriteGroup& group) {
   WW_ASSERT(group.meta.applied == meta_.applied);
   // Never defer a write that changes the store's metadata, such as the last step of a compaction.
   if (group.meta != meta_) return false;
-  // A compaction's erases are deferred so that they do not share an SST file with new records, which would make that
-  // file overlap older ones. If too many erases pile up, few new records are arriving. Stop deferring until the next
-  // large SST file is flushed.
+  // A compaction's erases are deferred until the next large flush, and then get an SST file of their own. Mixed with
+  // new records, they would make the new file overlap older ones. If too many erases are waiting, writes are so slow
+  // that the flush may be far off. So stop deferring until it happens.
   if (held_erases_.size() + group.erases.size() > limits_.held_erases_max) is_holding_ = false;
   if (is_holding_) held_erases_.insert(held_erases_.end(), group.erases.begin(), group.erases.end());
   return is_holding_;
@@ -26,9 +26,9 @@ bool FlushPlanner::maybe_hold(const WriteGroup& group) {
 GroupPlan FlushPlanner::plan(const WriteGroup& group) const {
   WW_ASSERT(group.meta.applied >= meta_.applied);
   GroupPlan plan;
-  // A restored store has a provisional revision, which the cluster's bootstrap may lower. The store's metadata is keyed
-  // by revision, and the highest key counts. So the old metadata record must then be erased, even if it would normally
-  // be kept to end an SST file.
+  // Bootstrapping a cluster from a restored store may lower the store's revision. Each copy of the store's metadata is
+  // keyed by its revision, and startup reads the copy with the highest key. The previous copy must therefore always be
+  // erased in this case, or it would hide the new one.
   plan.lowers_revision = group.meta.current < meta_.current;
   if (plan.lowers_revision) {
     WW_ASSERT_MSG(group.meta.applied == Index(1) && group.puts.empty(), "only a founding lowers the revision");
@@ -36,8 +36,9 @@ GroupPlan FlushPlanner::plan(const WriteGroup& group) const {
   const bool is_overwritten = group.meta.current == meta_.current;
   const bool stays = is_meta_left_ && !plan.lowers_revision;
   if (has_meta_ && !is_overwritten && !stays) plan.old_meta = meta_.current;
-  // A compaction step also writes the erases that earlier steps deferred. This keeps all erases in order, and writes
-  // them before the store's metadata marks the compaction as finished.
+  // Earlier steps of this compaction may have deferred their erases to keep them out of an SST file with new records.
+  // Write those erases with this step. This keeps all erases in order, and ahead of the metadata that marks the
+  // compaction as finished.
   if (group.is_compaction) plan.held_erases = held_erases_;
   return plan;
 }
@@ -47,12 +48,13 @@ FlushNeed FlushPlanner::on_written(const WriteGroup& group, std::uint64_t buffer
   on_meta(group.meta);
   is_meta_left_ = false;
   if (group.is_compaction) forget_held_erases();
-  // Flush a little before RocksDB would. RocksDB starts its own flush during a write, and that write erases the
-  // previous metadata record. The erase would land in the next SST file and make it overlap the flushed one.
+  // Flush a little before RocksDB would, so that the next write knows that it starts a new SST file. Each write
+  // normally deletes the previous copy of the store's metadata. After an unplanned flush, that copy's key would appear
+  // in both the flushed file and the next one, and their key ranges would overlap.
   const bool is_full = buffered_bytes >= limits_.write_buffer_bytes / 8 * 7;
   if (is_flush_due_ || is_full) return FlushNeed::now;
-  // Erases free no disk space while they are in the write buffer, so a finished compaction needs a flush if space is
-  // short.
+  // A compaction's deletions release disk space only after they have been flushed from the write buffer. So when a
+  // compaction finishes, ask for a flush if the disk is nearly full.
   return has_compaction_ended ? FlushNeed::if_room_is_short : FlushNeed::none;
 }
 
@@ -66,7 +68,8 @@ FlushStep FlushPlanner::begin_flush(const FlushConditions& conditions) {
 FlushStep FlushPlanner::on_step(FlushStep step, bool has_succeeded) {
   WW_ASSERT(step != FlushStep::done);
   if (step == FlushStep::write_held_erases) {
-    // If writing the compaction's deferred erases failed, keep them and retry after the next large SST file is flushed.
+    // The deletions that a compaction had postponed could not be written. Keep them in `held_erases_`, so that a later
+    // flush retries them.
     if (!has_succeeded) return FlushStep::done;
     forget_held_erases();
     return FlushStep::switch_erases;

@@ -6,8 +6,9 @@
 // Records are keyed by revision, so only erases make a new table overlap older ones. There are three rules
 // (docs/decisions/0019-speed.md):
 // 1. Each write stores the store's metadata under the newest revision, and erases the previous copy. That erase is
-//    skipped if the previous copy is in a large table that was just flushed.
-// 2. While new records are filling large tables, a compaction's erases are deferred and get a table of their own.
+//    skipped right after a large table was flushed, because it would make the next table overlap the large one. Small
+//    tables may overlap, so that RocksDB merges them.
+// 2. While new records are filling large tables, the erases of an MVCC compaction are deferred and get their own table.
 // 3. A flush that cannot start now is retried after the next write.
 //
 // Deferred erases are lost when the process exits. The compaction then simply erases those records again.
@@ -46,8 +47,8 @@ struct GroupPlan {
 
 enum class FlushNeed : std::uint8_t {
   none,
-  // The backend should flush only if disk space is short. It checks the free space only in this case, because the check
-  // costs a system call.
+  // The backend should check the free disk space, and flush if it is low. This is a separate value so that ordinary
+  // writes avoid the system call for that check.
   if_room_is_short,
   now,
 };
@@ -56,8 +57,9 @@ enum class FlushNeed : std::uint8_t {
 enum class FlushStep : std::uint8_t {
   switch_small_table,
   switch_separate_table,
-  // Writes the erases that a compaction has deferred, for an SST file of their own. The store's metadata is not written
-  // with them, because it is keyed by the newest revision and would make that file overlap newer ones.
+  // Writes the postponed deletions of an MVCC compaction into the empty write buffer, so that they get a separate SST
+  // file. Unlike other writes, this one omits the store's metadata. The metadata's key is the newest revision, which
+  // would stretch the file's key range over all newer files.
   write_held_erases,
   switch_erases,
   done,
@@ -73,11 +75,11 @@ class FlushPlanner {
  public:
   explicit FlushPlanner(const FlushLimits& limits) : limits_(limits) {}
 
-  // Records the store's current metadata when it does not come from on_written(). That is the case when the store is
-  // opened, and after a BulkWrite has added a very large revision.
+  // Sets the store's current metadata, such as its revision and applied index. on_written() does this for ordinary
+  // writes. Call on_meta() directly after opening the store, and after a BulkWrite, which bypasses on_written().
   void on_meta(const StoreMeta& meta);
-  // Returns true if `group` is a compaction step whose erases this object has taken over, to be written later. The
-  // caller must then not write `group`.
+  // Returns true if the batch `group` only erases records for a compaction, and the planner has queued those erases for
+  // a later write. The caller must then skip writing the batch.
   [[nodiscard]] bool maybe_hold(const WriteGroup& group);
   // Returns the extra erases that must go into the same RocksDB batch as `group`: the outdated metadata record, and any
   // erases deferred by a compaction. It changes no state, because the write may still be refused.
@@ -105,8 +107,9 @@ class FlushPlanner {
   FlushLimits limits_;
   StoreMeta meta_;
   bool has_meta_ = false;
-  // True if the current copy of the store's metadata is the last key of a large SST file that was just flushed. The
-  // next write then does not erase that copy, because the erase would make the next file's key range overlap that file.
+  // True right after a large SST file was flushed. Each write normally deletes the previous copy of the store's
+  // metadata, but the next write must not. That copy is the last key of the flushed file, so its deletion would make
+  // the next file's key range overlap the flushed one.
   bool is_meta_left_ = false;
   bool is_flush_due_ = false;
   bool is_holding_ = false;

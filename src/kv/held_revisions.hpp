@@ -31,7 +31,8 @@ class HeldRevisions {
     std::multiset<Revision>::iterator place_;
   };
 
-  // Holds `revision` until `pin` expires. Unlike a Hold, the pin may be released on any thread.
+  // Keeps compactions from removing the records that a read at `revision` needs, for as long as the object behind `pin`
+  // exists. That object may be destroyed on any thread.
   void hold_for(std::weak_ptr<const void> pin, Revision revision) {
     std::erase_if(pinned_, [](const Pinned& one) { return one.pin.expired(); });
     pinned_.push_back({std::move(pin), revision});

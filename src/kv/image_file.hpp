@@ -29,8 +29,9 @@ class ImageFile {
   virtual void append(std::string bytes) = 0;
   // Replaces the saved copy of the key index with the new copy that append() has written.
   virtual void publish() = 0;
-  // Returns the state of the last begin_draft(), append() or publish(). `no_room` stands for any failure, and means
-  // that the unfinished copy of the key index has been discarded.
+  // Returns whether the background file operation from the last begin_draft(), append() or publish() is still running,
+  // is done, or has failed. Every failure is reported as `no_room`, whatever its cause, and discards the partly written
+  // file.
   [[nodiscard]] virtual BackgroundWork state() = 0;
 };
 

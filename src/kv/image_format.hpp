@@ -28,7 +28,8 @@ struct ImagePoint {
   std::uint32_t lease_changes = 0;  // The number of lease changes within `revision`, as in StoreMeta.
   Revision compaction_finished = -1;
 
-  // Returns the highest record id that a copy of the key index saved at this point includes.
+  // An ImagePoint is the position in the store's history at which the key index was saved. This function returns the
+  // highest record id that the saved index covers.
   [[nodiscard]] RecordId last() const { return {revision, record_sub_lease - 1 + lease_changes}; }
 };
 

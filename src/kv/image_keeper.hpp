@@ -18,11 +18,12 @@ class ImageKeeper {
   // `backend` and `indexes` must outlive the keeper.
   ImageKeeper(Backend& backend, const StoreIndexes& indexes, const StoreOpening& opening);
 
-  // Returns the state of the saved copy of the key index, and of any new copy that is being written. Here and in
-  // begin(), `written` is how much the store has written since it was opened, as measured by scan_units().
+  // Returns the state of the saved copy of the key index, and of any new copy that is being written. `written` is how
+  // much the store has written since it was opened, as measured by scan_units().
   [[nodiscard]] ImageStatus status(std::uint64_t written, Revision current, Revision compacted) const;
-  // Starts writing a new copy of the key index as of `point`, and discards any unfinished copy. The index must list
-  // exactly the records that the store has. Returns false if no copy can be started now.
+  // Starts saving the in-memory key index to disk, and discards any unfinished copy. The index must list exactly the
+  // records that the store has. `point` is the store's current position in its history, and `written` is the store's
+  // write volume since it was opened (see scan_units()). Returns false if saving cannot start now.
   [[nodiscard]] bool begin(ImagePoint point, std::uint64_t written);
   // Continues writing the new copy of the key index, by about `units` records. `applied` is the store's applied index,
   // or nullopt while an entry is only partly applied.
@@ -41,11 +42,11 @@ class ImageKeeper {
  private:
   struct Image {
     ImagePoint point;
-    // How much the store had written since it was opened when this copy of the key index was started, as measured by
-    // scan_units().
+    // The store's write volume at the time when it began to save this copy of the key index. The volume is counted from
+    // the opening of the store, in the unit of scan_units().
     std::uint64_t written = 0;
-    // How much the store had to read at startup in addition to this saved copy of the key index, as measured by
-    // scan_units().
+    // If this copy of the key index was loaded when the store was opened, the cost of reading the records that were
+    // newer than the copy (see scan_units()). Otherwise 0.
     std::uint64_t replayed = 0;
   };
   struct Draft {

@@ -1,6 +1,6 @@
-// read_image() loads a saved image of the index into empty in-memory indexes. It is safe on any input, and keeps only
-// one block of the file in memory. It reads no records. index_loader.hpp adds the records that are newer than the
-// image. It runs on the store's thread, and does I/O only through its ImageFile.
+// read_image() loads the saved copy of the key index (its image) into empty in-memory indexes. The function is safe on
+// any input, and keeps only one block of the file in memory. It runs on the store's thread, and does I/O only through
+// its ImageFile. It does not read the records that are newer than the image; index_loader.hpp adds those.
 #pragma once
 
 #include <string>

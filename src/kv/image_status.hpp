@@ -15,12 +15,13 @@ struct ImageStatus {
   };
 
   Draft draft = Draft::none;
-  // The records that the store has written since it was opened, as measured by scan_units().
+  // How much the store has written since it was opened. Each record counts as one unit, plus one for every 2 KiB of
+  // data (see scan_units()).
   std::uint64_t written = 0;
   // The records that a restart would now have to read to rebuild the key index, as measured by scan_units().
   std::uint64_t backlog = 0;
-  // The records that a restart would have to read once the copy of the key index that is being written is saved, as
-  // measured by scan_units().
+  // Applies while a new copy of the key index is being saved. It is the cost of reading the records that are newer than
+  // that copy, which a restart would still have to do (see scan_units()).
   std::uint64_t draft_backlog = 0;
   std::uint64_t index_units = 0;  // The approximate number of records that a saved copy of the key index would list.
   // True if the store has been written to and compacted since the key index was last saved. A new copy is then needed

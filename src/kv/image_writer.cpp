@@ -76,8 +76,9 @@ bool ImageWriter::write_keys(const StoreIndexes& indexes, std::size_t units) {
   auto place = indexes.keys->lower_bound(next_key_);
   auto scout = place;
   for (std::size_t visited = 0; place.is_valid(); place.next(), next_mark_ = 0) {
-    // Run a second cursor ahead, because advancing a cursor prefetches entries. Many prefetches in a row overlap better
-    // than prefetches that are mixed with other work.
+    // `scout` is a second iterator over the key index that runs ahead of `place`. Its only purpose is that next()
+    // prefetches each index entry into the CPU cache. Prefetches that are issued in a batch overlap better than
+    // prefetches that are mixed with other work.
     if (visited++ % scouted_keys == 0) {
       for (std::size_t i = 0; i < scouted_keys && scout.is_valid(); ++i) scout.next();
     }

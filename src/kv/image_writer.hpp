@@ -23,9 +23,9 @@ class ImageWriter {
 
   // Serializes about `units` more records. Returns true once nothing is left.
   [[nodiscard]] bool write_some(const StoreIndexes& indexes, std::size_t units);
-  // Finishes the serialized key index and records `applied` in it. Keys that changed during serialization must be
-  // completed from the store's own records at startup. So only a store that has applied the log up to `applied` can use
-  // the result.
+  // Finishes the serialized key index, and stores the current applied index `applied` in it. The output lacks some
+  // details of keys that were overwritten during serialization, and startup gets those from the keys' newer records. A
+  // store can therefore use the output only if it has applied the log up to `applied`.
   void end(Index applied);
   // Returns true if complete blocks are ready for take_bytes().
   [[nodiscard]] bool has_bytes() const { return !sealed_.empty(); }
@@ -46,8 +46,10 @@ class ImageWriter {
   ImagePoint point_;
   Stage stage_ = Stage::keys;
   std::string next_key_;
-  std::size_t next_mark_ = 0;  // The position within the history of `next_key_` at which serialization resumes.
-  std::string last_key_;       // The last key that was written.
+  // The number of revisions of the key `next_key_` that are already in the saved key index. Saving resumes with the
+  // next one.
+  std::size_t next_mark_ = 0;
+  std::string last_key_;  // The last key that was written.
   LeaseId next_lease_ = std::numeric_limits<LeaseId>::min();
   std::string block_;
   std::uint32_t checksum_ = 0;

@@ -52,7 +52,8 @@ void KeyIndex::record(CountedTree::Path& path, IndexEntry* entry, RecordId id, P
 
 const IndexEntry& KeyIndex::put(std::string_view key, RecordId id, std::size_t value_bytes) {
   IndexEntry* known = recent_.find(key);
-  // Overwriting a key that is alive changes no count in the tree, so the tree need not be searched.
+  // The index tree counts the existing keys under each node. Overwriting an existing key changes none of those counts,
+  // so a recently used key can be updated without searching the tree.
   if (known != nullptr && known->is_alive()) {
     push(*known, id, {known->outcome().create_revision, known->outcome().version + 1}, value_bytes);
     return *known;

@@ -58,7 +58,7 @@ struct ReadPoint {
   // the transaction's own revision, although only its earlier changes are visible.
   [[nodiscard]] Revision revision() const { return ends_revision() ? next.main - 1 : next.main; }
 
-  RecordId next;  // The first record that is not visible at this point.
+  RecordId next;  // The id of the first change that the read must not see. The read sees all changes with lower ids.
 };
 
 // The creation revision and version that a key has after a put. Both are zero for a tombstone.
@@ -140,9 +140,10 @@ class IndexEntry {
     std::uint64_t value_bytes_high : high_bits;
   };
   union State {
-    Put put;  // The union holds this field while the entry's key exists.
-    // The union holds this field while the entry's key is deleted. It describes the record before the tombstone, and
-    // its `main` is 0 if there is none.
+    // The key's creation revision, version and part of its value size. This field is valid only while the key exists.
+    Put put;
+    // The key's last record before its deletion. This field is valid only while the key is deleted. Its revision
+    // (`deleted.main`) is 0 if the index holds no such record.
     RecordMark deleted;
   };
 
@@ -155,7 +156,8 @@ class IndexEntry {
 
   Revision main_ = 0;  // The revision of the newest record. sub_ and the value size also describe that record.
   State state_{.deleted = {}};
-  // 31 bits are enough, because the `sub` of a key's record is always below record_sub_lease.
+  // The sub revision of the key's newest record. 31 bits are enough, because sub revisions from 2^31 (record_sub_lease)
+  // on are reserved for records that are not keys.
   std::uint32_t sub_ : 31 = 0;
   std::uint32_t is_alive_ : 1 = 0;
   std::uint32_t key_bytes_ : 21;  // 21 bits are enough for key_bytes_max.

@@ -91,8 +91,9 @@ const char* load_with_image(const Backend& backend, ImageFile& file, const Store
   backend.read_present(image.table_records, [&](std::size_t position, std::string_view bytes) {
     replay.add(image.table_records[position], bytes);
   });
-  // These counters measure how much startup work saving the key index again would avoid. Exclude the leases, users and
-  // other non-key records read above, because every startup has to read them.
+  // Count only the records that are newer than the saved key index, because these counters show whether saving it again
+  // is worthwhile. The leases, users and other non-key records read above do not count, because every startup has to
+  // read them anyway.
   loaded.opening.records = loaded.opening.record_bytes = 0;
   backend.for_each_after(image.point.last(),
                          [&](RecordId id, std::string_view bytes) { return replay.add(id, bytes); });

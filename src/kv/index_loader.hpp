@@ -28,14 +28,14 @@ struct LoadedIndexes {
   StoreOpening opening;
 };
 
-// Builds the in-memory indexes from `backend`. Throws StoreDamage if records cannot be read or are inconsistent. If a
-// compaction is unfinished, indexes that come from an image may list obsolete records that the backend has already
-// erased.
+// Builds the in-memory indexes from `backend`, using the saved copy of the key index if possible. Throws StoreDamage if
+// records cannot be read or are inconsistent. The saved copy does not reflect an unfinished compaction. The result may
+// therefore list obsolete records that such a compaction has already erased.
 [[nodiscard]] LoadedIndexes load_indexes(Backend& backend);
 
-// Checks that the indexes agree with `record`, a key's record that the backend held when its meta record was `meta`.
-// Returns a description of the mismatch, or null if there is none. The check allows for a compaction having dropped
-// records up to `history_start` from the index.
+// Checks that the in-memory indexes agree with `record`, one stored revision of a key. `meta` is the store's metadata
+// at the time when the record was read. Returns a description of the mismatch, or null if there is none. Records up to
+// the revision `history_start` may be missing from the index, because a compaction may have dropped them.
 [[nodiscard]] const char* check_indexed(const StoreIndexes& indexes, Revision history_start, const StoreMeta& meta,
                                         RecordId id, const RecordView& record);
 

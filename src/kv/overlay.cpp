@@ -13,8 +13,9 @@ namespace {
 
 constexpr std::size_t run_tombstones_max = 1024;
 
-// If a record is in both `writes` and `erases`, removes it from both, because the backend never needs to see it. Ids
-// only grow, so every erased id from the first id in `writes` on must be such a record.
+// If a record is in both `writes` and `erases`, removes it from both, because the backend never needs to see it.
+// `writes` holds the newest records in ascending order of id. So an erased id that is not below the first id in
+// `writes` must belong to one of them.
 void drop_short_lived(std::vector<RecordWrite>& writes, std::vector<RecordId>& erases) {
   if (writes.empty() || erases.empty()) return;
   std::sort(erases.begin(), erases.end());
@@ -128,8 +129,9 @@ KeyValue RecordOverlay::read_key_value(RecordId id, Caching caching) const {
 
 void RecordOverlay::for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const {
   bool is_wanted = true;
-  // Skip the backend if it has nothing after `after`, which is the usual case for a reader that is nearly up to date.
-  // Otherwise advance `after` with each record, so that no record is visited in both the backend and the overlay.
+  // Read from the backend first, unless the caller has already seen all of its records, as a nearly up-to-date reader
+  // usually has. Keep `after` at the last visited id. A record that is both in the backend and still in memory is then
+  // visited only once.
   if (after < RecordId{backend_.meta().current, record_sub_meta}) {
     const auto visit_persisted = [&](RecordId id, std::string_view bytes) {
       after = id;
@@ -171,7 +173,9 @@ StoreMeta RecordOverlay::meta_of(const PendingEntry& entry) const {
 
 void RecordOverlay::gather_group(Index durable, GroupLimits limits) {
   WW_ASSERT(!write_);
-  group_ = {};  // Reset the group, because a write that threw an exception leaves the previous one in place.
+  // Start with an empty batch. If the last write to the backend threw an exception, `group_` still holds that write's
+  // records.
+  group_ = {};
   auto& [writes, erases, tombstones, entry_count, memory_bytes] = group_;
   std::size_t group_bytes = 0;
   auto run = runs_.begin();

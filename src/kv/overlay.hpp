@@ -27,12 +27,13 @@ class RecordOverlay {
   // the tombstone is written to the backend. The pointer stays valid, because only a compaction frees an index entry,
   // and it waits for that write.
   void add_tombstone(RecordId id, const IndexEntry& key);
-  // Schedules the record `id` to be erased when the current log entry is written to the backend. It must be a non-key
-  // record, such as a lease, and may be in the overlay or in the backend.
+  // Schedules the record `id` to be erased when the current log entry is written to the backend. The record must
+  // describe something other than a key, such as a lease or a user. It may already be in the backend, or still be in
+  // memory.
   void erase(RecordId id);
-  // Makes the current log entry go to the backend as one ordinary write, so the entry must be small enough for that.
-  // Call it after the entry's last record if the records are not exactly one complete revision. A bulk write, which
-  // writes a large entry in parts, cannot handle such an entry.
+  // Forces the current log entry to go to the backend in a single write, so the entry must be small enough for that.
+  // Large entries are otherwise written in parts, which works only if their records form exactly one whole revision.
+  // For any entry that breaks this rule, call this function after adding its last record.
   void forbid_bulk_write() { applying_.changes_keys = false; }
   // Returns the sum of the digests of the records that were added and erased since the last end_entry().
   [[nodiscard]] std::uint64_t entry_digest() const { return applying_.digest; }

@@ -31,7 +31,8 @@ struct SurveyOrder {
 
 class PrefixSurvey {
  public:
-  // Only this many leading bytes of a key are split into prefixes.
+  // The length limit of the key prefixes for which usage is reported. A "/" or ":" later in a key does not start a new
+  // prefix.
   static constexpr std::size_t prefix_bytes_max = 256;
 
   explicit PrefixSurvey(SurveyOrder order);
@@ -45,7 +46,9 @@ class PrefixSurvey {
   // The scores for size, growth and load, by which the three rankings are sorted.
   using Scores = std::array<double, 3>;
   struct Folder {
-    std::size_t prefix_bytes = 0;  // The length of this folder's prefix, which is the start of path_.
+    // The length of the key prefix that `tally` describes. The prefix itself is the first `prefix_bytes` bytes of
+    // `path_`.
+    std::size_t prefix_bytes = 0;
     PrefixTally tally;
     Scores best_child{};
   };

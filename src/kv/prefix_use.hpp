@@ -87,8 +87,9 @@ struct KeyLoad {
 struct PrefixTally {
   KeyUsage alive;
   std::uint64_t stored_bytes = 0;  // The size of all records, including history, as the store's size quota counts it.
-  KeyUsage growth;                 // The change in `alive` since the start of the measured period.
-  std::uint64_t writes = 0;        // The number of puts and deletions since the start of the measured period.
+  // The change in the number and size of the existing keys during the recent time window that the report covers.
+  KeyUsage growth;
+  std::uint64_t writes = 0;  // The number of puts and deletions during the recent time window that the report covers.
   CallLoad per_minute;
 
   void operator+=(const PrefixTally& more) {
@@ -103,7 +104,9 @@ struct PrefixTally {
 struct PrefixRow {
   std::string prefix;
   PrefixTally tally;
-  double score = 0;  // The value by which the row's ranking is sorted.
+  // The value by which this key prefix is ranked against others. Depending on the list, it measures size, growth or
+  // request load.
+  double score = 0;
 };
 
 // The prefixes ranked by size, growth and load. Each list is sorted by descending score.

@@ -51,7 +51,9 @@ class QuotaCheck {
   std::vector<KeySpan> deletes_;  // The deleted key ranges, sorted by their first key.
   std::vector<Growth> growths_;
   std::size_t next_ = 0;  // The index in `growths_` of the next quota to check.
-  std::string cursor_;    // The deleted keys before this key have already been subtracted from `growths_[next_]`.
+  // The key at which the scan of the transaction's deleted ranges resumes. The scan subtracts each deleted key from the
+  // usage that the transaction adds to the quota being checked.
+  std::string cursor_;
   std::optional<OverQuota> refusal_;
 };
 

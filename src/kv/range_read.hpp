@@ -31,8 +31,8 @@ struct PieceLimits {
   bool leaves_values = false;
 };
 
-// The metadata and record id of one pair of a response, without the value. For a keys-only request, `head.value_bytes`
-// is zero.
+// One key-value pair that a range request has matched, before its value is read. `head` is the pair's metadata, and
+// `record` identifies the stored record that holds the value. For a keys-only request, `head.value_bytes` is zero.
 struct LocatedPair {
   PairHead head;
   RecordId record;
@@ -53,8 +53,8 @@ class RangeRead {
   [[nodiscard]] std::optional<ErrorCode> step(const ReadView& view);
   // Performs the next step of the read as part of a larger task, and charges the work to that task's `budget`.
   [[nodiscard]] std::optional<ErrorCode> step(const ReadView& view, WorkBudget& budget);
-  // Keeps compactions from removing the records that this read's revision needs. Call it after the first step, before
-  // any compaction can run.
+  // Keeps compactions from removing the records that this range read needs. Call it right after the first call of
+  // step(), which fixes the read's revision, and before any compaction can run.
   void hold(const std::shared_ptr<HeldRevisions>& all);
   [[nodiscard]] bool is_done() const { return phase_ == Phase::done; }
   [[nodiscard]] bool is_counted() const { return phase_ > Phase::ranking; }
@@ -70,8 +70,8 @@ class RangeRead {
   // once: the caller can take its pairs after each step, and can read them again after rewind().
   [[nodiscard]] const std::vector<KeyValue>& pairs() const { return response_.kvs; }
   [[nodiscard]] std::vector<KeyValue> take_pairs();
-  // Returns the pairs that the last step found, if PieceLimits::leaves_values is set. They point into the key index,
-  // and are valid until the store changes.
+  // Returns the keys that the last call of step() matched, without their values. It applies only if
+  // PieceLimits::leaves_values is set. The results point into the key index, and are valid until the store changes.
   [[nodiscard]] std::span<const LocatedPair> located() const { return {located_.data(), located_.size()}; }
   // Loads the pairs that located() lists, and appends them to pairs().
   void read_located(const ReadView& view);

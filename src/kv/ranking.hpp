@@ -16,8 +16,10 @@ namespace whitewater::kv {
 class Ranking {
  public:
   struct Candidate {
-    std::int64_t number = 0;  // The number to sort by. It is unused when sorting by value.
-    std::string value;        // The pair's value. It is set only when sorting by value.
+    // The key's sort field in a sorted range request: its version, creation revision, modification revision or position
+    // in key order. It is unused if the request sorts by the keys' values.
+    std::int64_t number = 0;
+    std::string value;  // The pair's value. It is set only when sorting by value.
     std::int64_t key_position = 0;
     RecordId record;
     std::uint32_t record_bytes = 0;

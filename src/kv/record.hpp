@@ -107,8 +107,9 @@ struct StoreMeta {
   // The cluster's feature level. Format 1 of the meta record lacks this field, and is written as long as the level is 0
   // and `are_peers_closed` is false.
   Level level = 0;
-  // The number of lease, user, role, quota and standby records written at revision `current`. The next such record gets
-  // the sub revision `record_sub_lease + lease_changes`.
+  // The number of non-key records, such as leases, users and quotas, written since the store reached revision
+  // `current`. These records do not advance the revision, so this counter gives each of them a unique id. The next one
+  // gets the sub revision `record_sub_lease + lease_changes`.
   std::uint32_t lease_changes = 0;
   // Whether members refuse plain-text connections from each other. On disk, a true value is expressed by encoding this
   // struct with format version 3.

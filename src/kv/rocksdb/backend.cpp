@@ -268,9 +268,9 @@ struct RocksdbBackend::State {
   [[nodiscard]] GroupPlan prepare_write(const WriteGroup& group) {
     const GroupPlan plan = planner.plan(group);
     if (plan.lowers_revision) {
-      // Bootstrapping from a restored store can lower the revision. OldMetaFilter drops store metadata whose revision
-      // is below the flushed revision in `tracker`, so lower that too. Otherwise it would drop the metadata that is
-      // about to be written.
+      // Bootstrapping from a restored store can lower the store's revision. Reset the flushed revision in `tracker` to
+      // the new, lower value. OldMetaFilter discards store metadata from before the flushed revision, and would
+      // otherwise discard the metadata that is about to be written.
       WW_ASSERT(tracker->flushed().applied == planner.meta().applied);
       tracker->reset(db->GetLatestSequenceNumber(), group.meta);
     }
@@ -595,8 +595,9 @@ bool RocksdbBackend::write_without_meta(std::span<const RecordWrite> puts, Write
   state.add_puts(puts);
   if (!state.write_batch(mode)) return false;
   state.has_records_without_meta = true;
-  // These bytes raise the rate limit of flushes and compactions, so count only a third of them. Records that arrive in
-  // ascending order are flushed once and never compacted, which causes far less background I/O than ordinary writes.
+  // The rate limit for RocksDB's flushes and compactions grows with the bytes that are reported here. Snapshot records
+  // arrive in ascending order, so they are flushed once and never compacted. They need far less background I/O than
+  // ordinary writes, so report only a third of their size.
   state.background_rate->on_written(std::chrono::steady_clock::now(), state.batch.GetDataSize() / 3);
   return true;
 }

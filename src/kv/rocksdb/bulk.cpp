@@ -20,7 +20,8 @@ void BulkTable::remove_leftover(const std::string& directory) {
 BulkTable::BulkTable(rocksdb::DB& db, std::span<const RecordId> erases)
     : db_(db),
       writer_(rocksdb::EnvOptions(), db.GetOptions(), db.DefaultColumnFamily(), /*invalidate_page_cache=*/false) {
-  // A leftover file may be a hard link to an SST file that is in use, so it must be unlinked and never overwritten.
+  // A crash during an earlier bulk write may have left the temporary file BULK.part behind. RocksDB ingests that file
+  // by hard-linking it, so it may share its data with a live SST file. Unlink it instead of overwriting it.
   const std::string path = bulk_path(db.GetName());
   std::error_code error;
   std::filesystem::remove(path, error);
@@ -38,8 +39,8 @@ void BulkTable::add(RecordWrite put) {
 
 // The order of the steps matters:
 // 1. Sync the new SST file.
-// 2. Flush all earlier writes. The file is durable as soon as RocksDB ingests it, and a crash must leave a prefix of
-//    the history.
+// 2. Flush all earlier writes from the memtable. The new file is durable as soon as it is ingested, so without this
+//    flush a crash could keep the new file and lose older writes.
 // 3. Ingest the file, which adds it to RocksDB's manifest.
 rocksdb::Status BulkTable::ingest() {
   if (status_.ok()) status_ = writer_.Finish();
@@ -48,8 +49,9 @@ rocksdb::Status BulkTable::ingest() {
   if (status_.ok()) status_ = db_.Flush(flush);
   rocksdb::IngestExternalFileOptions options;
   options.move_files = true;
-  // Without a sequence number in the file, a rebuild of a lost manifest would treat it as the oldest SST file, and
-  // could bring deleted records back. Writing the global sequence number into the file makes the rebuild fail instead.
+  // Make RocksDB write the ingested SST file's sequence number into the file itself. Without it, a rebuild of a lost
+  // manifest would treat the file as the oldest one, and could silently bring deleted records back. With it, the
+  // rebuild fails, which is safer than returning wrong data.
   options.write_global_seqno = true;
   if (status_.ok()) status_ = db_.IngestExternalFile({bulk_path(db_.GetName())}, options);
   return status_;

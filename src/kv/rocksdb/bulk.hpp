@@ -1,6 +1,7 @@
 // BulkTable writes a batch of any size as one SST file, which RocksDB ingests atomically. A WriteBatch would have to be
-// in memory twice, and would block the store's thread while it is inserted into the memtable. The result is an ordinary
-// SST file, so earlier versions can still open the store. RocksdbBackend owns it, and one thread at a time uses it.
+// in memory twice, and would block the store's thread while it is inserted into the memtable. The file has the ordinary
+// SST format, so earlier versions can still open the store. RocksdbBackend owns each BulkTable, and only one thread at
+// a time may use the object.
 #pragma once
 
 #include <rocksdb/db.h>

@@ -1,6 +1,6 @@
 // CachedRecords reads the records of a backend through a RecordCache, on any thread. A look-up in RocksDB takes thirty
 // times as long as one in the cache, even if the block is in memory. The backend and the reads in progress share
-// ownership of it.
+// ownership of the CachedRecords object.
 #pragma once
 
 #include <atomic>

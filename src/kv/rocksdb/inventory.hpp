@@ -1,7 +1,7 @@
-// InventoryKeeper writes the file INVENTORY, a second list of an open store's SST files (store_files.hpp). It also
-// checks CURRENT, the manifest and INVENTORY against what it remembers of them. The backend, RocksDB's listener and the
-// scrub share it. Any thread may call it, but note() and check() wait for the disk. From an SST file it reads only the
-// id; table_check.hpp checks the contents.
+// InventoryKeeper writes the file INVENTORY, which lists an open store's SST files as a backup of RocksDB's manifest
+// (store_files.hpp). It also checks CURRENT, the manifest and INVENTORY against what it remembers of them. The backend,
+// RocksDB's listener and the scrub share the keeper. Any thread may call it, but note() and check() wait for the disk.
+// From an SST file it reads only the id; table_check.hpp checks the contents.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -42,8 +42,9 @@ class InventoryKeeper {
 
   std::mutex mutex_;
   rocksdb::DB* db_ = nullptr;
-  // The latest list of the store's SST files, with their ids and the manifest's checksum. Ids and checksummed bytes are
-  // never read from disk a second time, because damage that happened in between would then become the expected value.
+  // The latest list of the store's SST files with their unique ids, and the checksum of RocksDB's manifest. An update
+  // takes ids only from new SST files, and extends the checksum only by newly appended manifest bytes. Recomputing the
+  // older values from disk could record damaged data as correct.
   std::optional<StoreInventory> known_;
   bool is_written_ = false;  // Whether `known_` has been written to the file INVENTORY.
   mutable std::mutex ids_mutex_;

@@ -23,8 +23,8 @@
 
 namespace whitewater::kv {
 
-// FlushTracker records the applied index about once per this many RocksDB sequence numbers. This is the precision with
-// which it knows the extent of a flush that RocksDB starts by itself.
+// FlushTracker notes the applied index about once per this many RocksDB sequence numbers. After a flush that RocksDB
+// starts by itself, the index that is reported as durable can lag by about that many writes.
 inline constexpr std::uint64_t flush_mark_sequences = 256;
 
 // Tracks which applied index is durable. The store's thread reports which applied index each RocksDB sequence number
@@ -83,8 +83,11 @@ class BackgroundListener final : public rocksdb::EventListener {
   // Sets the function to call when the disk becomes full. It must be set before the store is opened.
   void on_no_room_call(std::function<void(const std::string&)> call) { on_no_room_ = std::move(call); }
   // Marks all writes up to the flushed file as durable. This is correct because there is only one flush thread, so
-  // files are finished in the order of their writes. The file INVENTORY is updated first. Once an index is reported as
-  // durable, the Raft log is truncated up to it, and a repair from an older INVENTORY would need the truncated entries.
+  // files are finished in the order of their writes.
+  //
+  // Before that, it adds the new file to INVENTORY, the list of SST files from which a damaged store is repaired. The
+  // Raft log may be truncated as soon as the writes count as durable. If INVENTORY lacked the file then, a repair could
+  // recover those writes from neither the file nor the log.
   void OnFlushCompleted(rocksdb::DB* db, const rocksdb::FlushJobInfo& info) override;
   // Records a failure only for errors after which RocksDB stops for good. After a soft error, and while the disk is
   // full, RocksDB retries by itself.

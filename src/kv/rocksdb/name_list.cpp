@@ -50,9 +50,9 @@ NameList list_names(const OpenIterator& open, rocksdb::ReadOptions options, Reco
     bytes += record_header_bytes + cursor->value().size();
     if (bytes >= bytes_max) return list;
   }
-  // If the iterator failed, the ids before the point of failure are still completely listed. That point may be well
-  // after the last returned key, because deleted keys are skipped silently. So ask RocksDB for the iterator's internal
-  // position.
+  // Set `list.upto` to the id up to which `list.names` is complete. If the iterator failed, that is just before the key
+  // at which it failed. This key may be well after the last returned one, because deleted keys are skipped silently. So
+  // ask RocksDB for the iterator's internal position.
   std::string stop;
   if (cursor->status().ok()) {
     list.upto = upto;
@@ -63,8 +63,9 @@ NameList list_names(const OpenIterator& open, rocksdb::ReadOptions options, Reco
   return list;
 }
 
-// RocksDB does not expose the block index of an SST file. So this function seeks in doubling steps until a seek
-// succeeds, and then finds the boundary by binary search.
+// RocksDB does not expose the block index of an SST file, but a seek fails if it lands in a corrupt block. So this
+// function seeks forward in doubling steps until a seek succeeds. It then finds the end of the corrupt block by binary
+// search.
 RecordId end_of_bad_block(const OpenIterator& open, rocksdb::ReadOptions options, RecordId after, RecordId last) {
   WW_ASSERT(after < last);
   // Make each seek test only the block that it lands in. Otherwise it would skip over deleted keys into later blocks,

@@ -1,6 +1,7 @@
-// These functions list the record ids (names) that one SST file or the memtables hold in a range, and find where a
-// corrupt block interrupts them. They are used to read what is left of a damaged store. They have no state, and any
-// thread may call them. A listed record may have been deleted by another SST file.
+// These functions help to salvage a damaged store. They list the ids of the records that one SST file or the memtables
+// hold in a range, and find which ids a corrupt block makes unreadable. A record's "name" is its id encoded as a
+// RocksDB key. A listed record may have been deleted by another SST file. The functions have no state, and any thread
+// may call them.
 #pragma once
 
 #include <rocksdb/iterator.h>
@@ -17,8 +18,8 @@ namespace whitewater::kv {
 
 struct NameList {
   std::vector<RecordId> names;  // The record ids in ascending order, without those of meta records.
-  // `names` has every record id of the requested range up to this id. If a corrupt block stopped list_names() before it
-  // read anything, this is still the start of the range (`after`).
+  // The record id up to which the listing in `names` is complete. If a corrupt block stopped list_names() before it
+  // read anything, this equals the `after` argument of that call.
   RecordId upto;
 };
 

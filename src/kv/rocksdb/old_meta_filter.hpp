@@ -15,8 +15,9 @@ class OldMetaFilter final : public rocksdb::CompactionFilter {
  public:
   explicit OldMetaFilter(const FlushTracker& tracker) : tracker_(tracker) {}
 
-  // Drops a meta record only if a newer one has been flushed. A newer one in memory is not enough, because after a
-  // crash the last record in the SST files must be a meta record.
+  // Drops an old copy of the store's metadata, but only if a newer copy has been flushed. A newer copy in the memtable
+  // is not enough, because a crash would lose it. Startup reads the metadata from the last key in the SST files, and
+  // treats the store as damaged if it is not there.
   bool Filter(int, const rocksdb::Slice& name, const rocksdb::Slice&, std::string*, bool*) const override {
     if (name.size() != record_name_bytes) return false;
     const RecordId id = decode_name(view(name));

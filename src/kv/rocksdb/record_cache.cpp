@@ -11,8 +11,9 @@ namespace {
 constexpr std::size_t segments_min = 16;
 constexpr std::size_t segment_bytes_max = 1UL << 20;
 constexpr std::size_t records_per_segment_min = 4;
-// The cache holds at most one record per this many bytes of its size limit. The hash table never shrinks, so without
-// this bound it could permanently take the memory that is meant for records.
+// The number of cached records is limited to the cache's capacity in bytes divided by this value. The cache's hash
+// table never shrinks. Without this limit, many tiny records could grow the table until it permanently took the memory
+// that is meant for record data.
 constexpr std::size_t bytes_per_record_min = 256;
 // The limit on the number of cached records. Rehashing a larger table would block readers for too long.
 constexpr std::size_t records_max = 1UL << 20;

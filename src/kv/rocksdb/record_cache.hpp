@@ -37,8 +37,8 @@ class RecordCache {
   [[nodiscard]] bool contains(std::span<const RecordId> ids) const;
   // Prefetches the first bytes of each of these records into the CPU cache, if the record is in this cache.
   void prefetch(std::span<const RecordId> ids) const;
-  // Caches a record, unless it is so large that it would evict many others. For a large record, the look-up in RocksDB
-  // is only a small part of the cost of reading it.
+  // Caches a record, unless it is so large that it would evict many others. Caching a large record would gain little
+  // anyway, because the cache saves only the look-up in RocksDB, which is a small part of the cost of reading it.
   void add(RecordId id, std::string_view bytes, bool is_awaited = false);
 
   // Sets the size limit. A lower limit takes effect with the next add().
