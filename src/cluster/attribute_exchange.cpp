@@ -147,9 +147,9 @@ std::vector<runtime::SmallFile> AttributeExchange::files() const {
   return {{attributes_name, stored_bytes_}};
 }
 
-// Writes the attributes file after each change of the table. The write runs on a worker thread, so that a stalled disk cannot block
-// the replica's thread, which must keep renewing leases. A failed write, as on a full volume, is not fatal, because the other members
-// hold the same table.
+// Writes the members' names and URLs to disk after each change. The write runs on a worker thread, so that a stalled
+// disk cannot block the replica's thread, which must keep renewing leases. A failed write, as on a full volume, is not
+// fatal, because the other members hold the same data.
 net::Awaitable<void> AttributeExchange::keep_stored() {
   while (true) {
     while (stored_generation_ == generation_) co_await has_changed_.wait();

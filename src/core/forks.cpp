@@ -35,7 +35,7 @@ void Node::note_lineage(NodeId member, const Testimony& testimony) {
     if (told_lineages_.size() >= 2 * configuration_members_max && !told_lineages_.contains(member)) return;
   }
   told_lineages_.insert_or_assign(member, testimony.lineage);
-  // Each handshake decides anew whether the logs diverge, because the peer's disk may have been replaced since the last one.
+  // Each handshake decides anew whether the logs diverge, because the peer's disk may have been replaced in between.
   if (const std::optional<Index> fork = find_fork(lineage(), testimony.lineage)) return add_fork(member, {*fork});
   forks_.erase(member);
 }
