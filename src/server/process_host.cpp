@@ -123,8 +123,9 @@ net::Awaitable<std::vector<service::Member>> ProcessHost::members() {
   const core::Configuration& configuration = parts_.peering->member->replica.node().configuration();
   for (const core::Member& member : configuration.members()) {
     cluster::MemberAttributes row = attributes_of(parts_, member);
-    // A learner that will be promoted automatically is listed as a voter. Otherwise etcd's tools would try to promote
-    // it, or wait forever for its promotion.
+    // With manual membership, a member that the operator adds as a voter starts as a learner, and the leader promotes
+    // it later. MemberList reports it as a voter from the start. Otherwise etcd's tools would try to promote it
+    // themselves, or wait forever.
     const bool is_to_vote = row.is_to_vote && parts_.context.options.manual_membership;
     members.push_back({member.id.value, std::move(row.name), std::move(row.peer_urls), std::move(row.client_urls),
                        configuration.is_learner(member.id) && !is_to_vote});
@@ -187,8 +188,8 @@ net::Awaitable<base::Result<void>> ProcessHost::update_member(base::NodeId id, s
     co_await parts_.peering->member->attributes.publish(std::move(row));
     co_return base::Result<void>();
   }
-  // The member is a placeholder whose id no process uses yet, so its address can be changed by removing it and adding
-  // it again.
+  // This member was added as a learner but has never started, so no process uses its id yet. It is therefore safe to
+  // change the member's address by removing the member and adding it again.
   const auto removed = co_await parts_.peering->member->replica.change(
       {{{core::ChangeKind::remove, {id, {}}}}, "member update, by command"});
   if (!removed) co_return removed;

@@ -49,11 +49,11 @@ class ServiceReports {
   std::string status_;
 };
 
-// The exit code (EX_TEMPFAIL) of a removed member that will rejoin when systemd restarts it.
+// The exit code (EX_TEMPFAIL) of a removed member that should rejoin the cluster when systemd restarts it.
 //
-// A removed member normally exits with ExitCode::superseded, for which the unit disables restarts. That code also means
-// that another process has taken over this member's identity, and restarting would make the two displace each other
-// forever.
+// The usual code for a removed member, ExitCode::superseded, would not work, because the systemd unit disables restarts
+// for it. The unit must do so because a member also exits with ExitCode::superseded when another process has taken over
+// its identity. With restarts, those two processes would displace each other forever.
 inline constexpr int exit_code_start_again = 75;
 
 }  // namespace whitewater::server

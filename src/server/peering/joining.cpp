@@ -23,9 +23,9 @@ constexpr base::Duration ask_replicas_max = base::seconds(10);
 constexpr base::Duration watch_replicas_interval = base::seconds(30);
 constexpr base::Duration rivals_wait_max = base::seconds(3);
 constexpr base::Duration rivals_poll_interval = base::milliseconds(5);
-// A restored cluster may derive its starting revision from its bootstrap time. That time is counted in whole seconds,
-// and rounding can make it up to two seconds too early. The cluster waits this long before it serves, so that any later
-// restore gets a later time and so a higher revision.
+// How long a restored cluster waits before it serves, if its starting revision was computed from its bootstrap time. A
+// later restore must get a higher revision, and so needs a later bootstrap time. That time is rounded to whole seconds
+// and can be up to two seconds too early, so two restores in quick succession could otherwise get the same one.
 constexpr base::Duration founding_time_precision = base::seconds(2);
 
 // Reads the replica count of this member's StatefulSet, which is the number of initial members, if the service account
@@ -87,8 +87,10 @@ core::NodeStart node_start(Peering& peering) {
 }
 
 // Bootstraps the cluster from a store that was restored from a backup. The initial configuration in `founding_entry` is
-// written directly into that store, instead of into the Raft log. Returns true if the store's revision was also raised,
-// to a value computed from the current bootstrap's timestamp.
+// written directly into that store, instead of into the Raft log.
+//
+// A restore may also ask for the store's revision to be raised above any that the old cluster can have reached. The new
+// revision is computed from the time at which the cluster is bootstrapped. Returns true if the revision was raised.
 bool found_with_restored_store(Disk& disk, const std::optional<core::Entry>& founding_entry) {
   const auto founders = founding::decode_founder_set(disk.identity->bootstrap().founders);
   if (!founding_entry || !founders->token.ends_with(disk.origin)) {
@@ -131,9 +133,10 @@ net::Awaitable<void> find_cluster(Peering* peering) {
   co_await begin_log_behind_snapshot(peering->context.executor, &disk);
 }
 
-// Makes the only member of a cluster ask its configured peers briefly whether they belong to another cluster. It may be
-// a former test instance that has since been given the peers of a real cluster. Without this check it would elect
-// itself at once, and serve that cluster's clients from the wrong data.
+// If this member is the only one in its cluster, waits a few seconds for the configured peer addresses to report
+// whether they belong to another cluster. This member may be a former test instance that was later given the addresses
+// of a real cluster. Without this check it would elect itself at once, and serve the real cluster's clients from the
+// wrong data.
 net::Awaitable<void> look_for_rivals(Peering* peering, std::vector<core::Member> members) {
   const Disk& disk = peering->disk;
   if (members.size() != 1 || members.front().id != peering->node() || disk.damaged_store) co_return;

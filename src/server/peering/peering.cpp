@@ -73,8 +73,9 @@ void make_discovery(Peering& peering) {
   peering.bootstrap =
       std::make_unique<cluster::BootstrapLoop>(peering.context.executor, bootstrap, peering.disk.identity->bootstrap(),
                                                peering.peer_calls, *peering.disk.identity, peering.context.sink);
-  // Set the cluster view before the first HELLO is sent. Otherwise the leader would mistake a removed member for a new
-  // one that wants to join.
+  // Tell the bootstrap protocol what this member's disk holds before the first HELLO message is sent. Otherwise that
+  // message would report a commit index of 0, as a new member's does. If this member has been removed, the leader would
+  // then add it again.
   const Disk& disk = peering.disk;
   founding::ClusterView view = cluster_view_of_disk(holds_entries(disk), disk.store->current_revision());
   view.has_data |= disk.damaged_store.has_value();

@@ -57,9 +57,11 @@ std::uint64_t free_bytes_for_log(const Disk& disk) {
   return log::volume_space(disk.identity->directory().log_dir()).free_bytes;
 }
 
-// Waits until the volume has clearly more than `too_few_bytes` free, or for at most room_wait_max. An earlier retry
-// would be wasteful, because each attempt reads the whole log. Meanwhile it keeps polling the other members, because
-// `force-new-cluster` must be refused while they have a leader.
+// Waits after the repaired Raft log did not fit on the volume, until clearly more than `too_few_bytes` are free or
+// room_wait_max has passed. Retrying the repair sooner would be wasteful, because each attempt reads the whole log.
+//
+// The function keeps polling the other members to record whether they have a leader. If the operator runs
+// `force-new-cluster` meanwhile, that command needs the answer, because it must not split a working cluster.
 net::Awaitable<void> wait_for_room(Disk* disk, Repairs* repairs, std::uint64_t too_few_bytes) {
   const Questions::Answering answering(repairs->questions(), std::bind_front(answer_from_salvage, disk, repairs));
   repair::Standing standing{repair::Condition::mending, "it has no room for a new log"};
@@ -90,7 +92,8 @@ net::Awaitable<void> mend_log(Context* context, Disk* disk, Repairs* repairs) {
                                       store_options(*context), context->sink);
     if (!no_room) break;
     context->sink.warn("repair", no_room->what());
-    // Free the new log's entries before waiting, because they may take much memory.
+    // The repaired log did not fit on the volume. Its entries may take much memory, so free them before waiting for
+    // disk space.
     outcome = {};
     co_await wait_for_room(disk, repairs, free_bytes);
   }

@@ -1,7 +1,9 @@
 // LoneDamage tracks damage in the store of a single-member cluster, which has no peer to repair it from. A disk error
 // may be transient, so the scrub reads all data again: at once, then at growing intervals, and for each `whitewater
-// check`. The damage is refuted when a scrub pass that began after the last finding finds nothing. Repairs owns this
-// object from the first finding until the damage is refuted. The class does no I/O.
+// check`. If a scrub pass that began after the last error reads everything without an error, the store counts as intact
+// again (Step::refuted).
+//
+// The class Repairs keeps a LoneDamage from the first error until then. LoneDamage does no I/O.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,7 @@
-// Questions sends the repair requests of repair/messages.hpp to other members, and receives theirs. It tracks which
-// members to query, even while this member has no replica. It sends no repair requests while any member is known to run
-// a version without the repair protocol. It runs on the replica's thread.
+// The class Questions sends repair requests (see repair/messages.hpp) to other members, and handles the repair requests
+// that they send. It keeps its own list of members, so it also works while a damaged log keeps this member from running
+// Raft. It sends no repair requests while any member is known to run a version without the repair protocol. It runs on
+// the replica's thread.
 #pragma once
 
 #include <functional>
@@ -44,9 +45,9 @@ class Questions {
   };
   explicit Questions(Network network);
 
-  // Sets the members that later requests go to, from this member's Raft configuration. A damaged member may have lost
-  // its configuration. With `asks_beyond_configuration`, the members that peers or discovery report are therefore added
-  // too.
+  // Updates the list of members to which repair requests are sent, from this member's Raft configuration. If
+  // `asks_beyond_configuration` is true, it also adds the members that peers or discovery report, because a damaged
+  // member may have lost its configuration.
   void learn_members(const repair::Surveys& surveys, bool asks_beyond_configuration);
 
   // Sends a repair request to a member, which may be this member itself. Returns the response, or nullopt if the
@@ -60,8 +61,8 @@ class Questions {
   [[nodiscard]] const std::map<base::NodeId, std::string>& members() const { return members_; }
   [[nodiscard]] const std::map<base::NodeId, repair::Survey>& last_surveys() const { return last_surveys_; }
   [[nodiscard]] bool is_earlier_version(base::NodeId member) const { return earlier_.contains(member); }
-  // Returns a message for the operator if no repair requests are sent because a member runs an earlier version.
-  // Otherwise returns an empty string.
+  // Repairs are blocked while any member runs a version too old to support them. Returns a message for the operator
+  // that names such a member, or an empty string if there is none.
   [[nodiscard]] std::string hindrance() const;
 
  private:

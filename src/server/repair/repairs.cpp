@@ -147,8 +147,8 @@ repair::Standing Repairs::lone_standing() const {
 // In a single-member cluster, scrubs a damaged store again, and clears the damage if all data reads back intact. Throws
 // DiskChanged if the store has stopped accepting writes by then, because only reopening it enables them again.
 void Repairs::look_at_lone_damage() {
-  // The replica keeps using a damaged store as long as it is the cluster's only copy. So if it has now given the store
-  // up, other members have joined, and the normal repair from peers takes over.
+  // is_store_damaged() stays false while the store is the cluster's only copy, because the replica then keeps using it
+  // despite the damage. If it is true, other members must have joined, and the normal repair from peers takes over.
   if (replica().is_store_damaged()) lone_damage_.reset();
   if (!lone_damage_) return;
   const repair::PassReport pass = scrub_->pass().report(net::now());

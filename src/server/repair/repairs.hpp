@@ -37,8 +37,9 @@ class Repairs final : public runtime::StoreProof {
   net::Awaitable<void> run(runtime::ReplicaLoop* running, Scrub::OtherFiles other_files,
                            std::function<void()> on_store_gone);
 
-  // reports() returns the damage reports that the members sent last. check() requests fresh reports, and with `begins`
-  // first makes each member start a scrub and a comparison (see service::Host).
+  // reports() returns the damage reports that the members sent last, and check() requests fresh ones. If `begins` is
+  // true, check() also makes each member start scrubbing its disk and comparing its store with those of the other
+  // members (see service::Host).
   [[nodiscard]] std::vector<repair::MemberReport> reports();
   net::Awaitable<std::vector<repair::MemberReport>> check(bool begins);
   void begin_proof() override;
@@ -88,7 +89,8 @@ class Repairs final : public runtime::StoreProof {
   // that turned out to be transient. Only reopening the store enables writes again, and the daily limit on automatic
   // repairs forbids that.
   bool needs_restart_ = false;
-  // While this member is replacing a member with a damaged log, the description of that damage. Otherwise it is empty.
+  // If a damaged log forced this member to rejoin the cluster under a new id, this describes the damage until the
+  // member has caught up. Otherwise it is empty.
   std::string old_member_damage_;
   bool has_begun_initial_check_ = false;
 };

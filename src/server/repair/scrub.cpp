@@ -191,8 +191,8 @@ net::Awaitable<std::uint64_t> Scrub::check_records() {
       return std::nullopt;  // The store has recorded the damage, and it is reported below.
     }
   });
-  // Comparing addresses is safe here. The open view has kept the old store from being closed, so no new store can have
-  // the same address.
+  // Check whether the store was replaced during the read. Comparing pointers is safe, because `remains` still holds a
+  // view that keeps the old store open, so no new store can have the same address.
   const bool is_same_store = store == &replica_.store() && !replica_.is_store_damaged();
   remains.reset();
   if (!is_same_store || pass_number != pass_.report(net::now()).number) co_return 0;
@@ -227,8 +227,9 @@ net::Awaitable<void> Scrub::check_small_files() {
   if (check.damage && folder == disk_.slots->active()) on_finding_(repair::Part::store, *check.damage);
 }
 
-// Rewrites the small metadata file `name` from memory. It first compares the file once more, because the member may
-// have rewritten it since the scrub read it.
+// Rewrites the small metadata file `name`, which the scrub has found damaged or missing, from the copy in memory. It
+// first checks again that the file differs from that copy, because the member may have updated the file since the scrub
+// read it.
 void Scrub::mend(const std::string& name) {
   const std::string& directory = disk_.identity->directory().path();
   const std::vector<runtime::SmallFile> files = small_files();
@@ -247,8 +248,9 @@ void Scrub::mend(const std::string& name) {
   }
 }
 
-// Checks whether any metadata file, log segment or table file has been deleted. This runs every few seconds, because a
-// full pass over a large store takes hours, and a restart during that time would find the files missing.
+// Checks whether any metadata file, log segment or table file has been deleted. The member may not notice that while it
+// runs, but it would miss the file after a restart. So this check runs every few seconds instead of waiting for the
+// scrub to reach the file, which can take hours in a large store.
 net::Awaitable<void> Scrub::look_for_deleted_files() {
   struct Deleted {
     std::vector<std::string> small_files;

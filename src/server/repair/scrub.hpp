@@ -43,9 +43,9 @@ class Scrub {
  private:
   enum class Stage : std::uint8_t { small_files, log, tables };
   static constexpr std::uint64_t stage_count = 3;
-  // The value of `next_file_` in the scrub's last phase, which checks the store's records after all table files. Older
-  // releases lack that phase but may resume from the saved value. It is higher than any table number, so they find no
-  // table left and finish normally.
+  // The value of `next_file_` during the scrub's last phase, which checks the store's records after all table files.
+  // `next_file_` is saved to disk, so an older release that lacks this phase may read it after a downgrade. The value
+  // is higher than any table file number, so such a release finds no file left and ends its scrub normally.
   static constexpr std::uint64_t records_place = 1ULL << 56;
 
   [[nodiscard]] std::uint64_t total_bytes() const;
@@ -72,8 +72,8 @@ class Scrub {
   // The file that the scrub is reading or will read next. It is the number of a log segment file or of a table file,
   // depending on `stage_`.
   std::uint64_t next_file_ = 0;
-  // The highest table file number that this pass reads. Newer tables wait for the next pass, because otherwise a pass
-  // over a busy store would never end.
+  // The highest table file number that the current scrub pass reads. Newer tables wait for the next pass, because
+  // otherwise a pass over a busy store would never end.
   std::uint64_t last_table_ = 0;
   // Identifies the content of the log segment file that `segment_offset_` refers to. Segment files are reused, so if
   // the tag differs at the next read, the scrub starts that file from its beginning.
@@ -82,7 +82,8 @@ class Scrub {
   std::shared_ptr<kv::TableCheck> table_check_;
   bool has_read_a_table_ = false;
   kv::RecordId compared_upto_;
-  // The highest revision whose records this pass checks. Newer records wait for the next pass.
+  // The highest revision that the scrub checks in its current pass over the store. Newer records wait for the next
+  // pass.
   kv::Revision last_revision_ = 0;
   net::Event woken_;
   net::WorkerThread thread_{"scrub", net::WorkerThread::Priority::low};

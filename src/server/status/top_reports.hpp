@@ -23,8 +23,8 @@ class TopReports {
   TopReports(std::string own_name, NameAt name_at, service::Host& host, service::Services& services, rpc::Client& rpc)
       : own_name_(std::move(own_name)), name_at_(std::move(name_at)), host_(host), services_(services), rpc_(rpc) {}
 
-  // Ends the current sample of the load and begins the next. The owner calls this once per status::sample_interval. The
-  // first call only begins a sample.
+  // `whitewater top` measures the requests of each client and key prefix in fixed intervals. This function ends the
+  // current interval, if there is one, and begins the next. Call it once per status::sample_interval.
   void take_sample(base::Instant now);
   // Handles another member's rpc::slow_requests request, and returns this member's recent slow requests.
   net::Awaitable<std::string> answer_slow_requests(rpc::Request request) const;
