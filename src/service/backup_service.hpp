@@ -39,8 +39,9 @@ class BackupService {
   // acknowledged before the call. The file ends with a digest, without which no client accepts it. That digest is sent
   // only after the store has been compared with those of other members.
   net::Awaitable<StreamEnd> snapshot(SnapshotStream* stream, CallContext* context);
-  // Takes an encoded backup::Question from a continuous backup, and returns the encoded changes after its cursor. Fails
-  // with out_of_range if the store cannot supply those changes without a gap.
+  // Serves a continuous backup's request for the next changes. `question` is an encoded backup::Question, which
+  // contains the position that the backup has reached. Returns the encoded changes after that position, or out_of_range
+  // if the store cannot supply them without a gap.
   net::Awaitable<Increment> increment(std::string question, CallContext* context);
   // Call this periodically. A continuous backup protects the revisions that it still needs from compaction. This
   // function ends that protection if the backup has stopped sending requests.
@@ -63,7 +64,8 @@ class BackupService {
   // Keeps compaction from removing the revisions that the continuous backup has not fetched yet.
   std::unique_ptr<kv::HeldRevisions::Hold> held_;
   base::Instant held_since_;
-  // The time up to which the continuous backup is verified, on the monotonic clock.
+  // The continuous backup has reported that it can restore every change made before this time. The time is on this
+  // member's monotonic clock.
   std::optional<base::Instant> verified_at_;
   BackupCounters counters_;
 };

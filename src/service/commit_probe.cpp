@@ -19,8 +19,8 @@ net::Awaitable<std::string> CommitProbe::prove(ReplicaAccess* replica) {
       probe.ended_at_ = net::now();
     }
   } const attempt{*this};
-  // Test whether the cluster can commit by deleting a key that is not expected to exist, because it starts with a zero
-  // byte. That commits a log entry and changes no data.
+  // To test whether the cluster can commit, propose a write that changes no data. The write deletes a key that starts
+  // with a zero byte, which no client is expected to use.
   const kv::Command nothing = kv::DeleteRangeRequest{std::string(1, '\0') + "whitewater/probe", "", false};
   const WriteOutcome outcome = co_await replica->write(net::now(), kv::encode_command(nothing));
   co_return error_.emplace(outcome.response ? "" : api::to_status(outcome.response.error()).message);

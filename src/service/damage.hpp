@@ -15,8 +15,9 @@ namespace whitewater::service {
 // file.
 [[nodiscard]] api::Status refuse_for_damage();
 
-// Returns true if a request that started on `store`, and still holds it, must stop because of damage. That is also the
-// case if a repair has replaced the damaged `store` in the meantime.
+// Returns true if a request that is reading from `store` must stop because of damage. That is the case if the replica's
+// current store is damaged. It is also the case if `store` is an older, damaged store that a repair has replaced since
+// the request began.
 [[nodiscard]] bool is_given_up(const kv::Store& store, const ReplicaAccess& replica);
 
 }  // namespace whitewater::service

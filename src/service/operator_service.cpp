@@ -69,21 +69,23 @@ net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallC
 net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequest* request, Caller* caller) {
   if (std::holds_alternative<status::ClosureRequest>(request->page))
     co_return co_await host_.guard().admit(caller, administrator("Peers", Reach::cluster));
-  // A caller that presents the members' own credentials and no user token is verified without the store. That matters
-  // because the pages below diagnose this process, and must work while its store is missing or stale.
+  // A caller that presents the members' shared secret or certificate, and no user token, is admitted without looking up
+  // any user in the store. The operator's endpoints diagnose this process, so they must work while its store is missing
+  // or stale.
   const bool acts_as_member = is_member(*caller) && caller->token.empty();
-  // Starting `whitewater check` puts load on every member, so it always needs the full administrator check. The
-  // shortcut below for disabled auth is not safe for it, because a stale store may not know that auth has been enabled.
-  // Reading the results may use that shortcut: they reveal no more than `doctor` does, and must be available during a
-  // repair.
+  // Most of the operator's requests are admitted at once if the local store says that auth is disabled. But a stale
+  // store may not know that auth has been enabled. Starting `whitewater check` puts load on every member, so it always
+  // gets the full administrator check. Reading the check's results is treated like the other requests, because they
+  // reveal no more than `doctor` does and must be available during a repair.
   const auto* check = std::get_if<status::CheckRequest>(&request->page);
   if (check != nullptr && check->begins && !acts_as_member)
     co_return co_await host_.guard().admit(caller, administrator("Check"));
   if (acts_as_member || !knows_of_auth()) co_return std::nullopt;
   if (std::holds_alternative<status::DrainRequest>(request->page))
     co_return co_await host_.guard().admit(caller, administrator("Drain"));
-  // Members fetch each other's status through this request. While the cluster still accepts plaintext connections
-  // between members, they may have no credentials to present, so the request needs no login.
+  // Members fetch each other's status through this request. As long as the cluster accepts plaintext connections
+  // between members, a member may have no secret or certificate with which to identify itself. So the request needs no
+  // login until plaintext is forbidden.
   const auto* table = std::get_if<status::MemberTablePage>(&request->page);
   const bool is_own_row = table != nullptr && table->is_own_row;
   if (is_own_row && view_.own_row().peer_tls != status::PeerTls::closed) co_return std::nullopt;
@@ -231,10 +233,12 @@ net::Awaitable<api::HttpAnswer> OperatorService::log_in_viewer(std::string body,
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::drain(status::DrainRequest request, bool is_beside) {
-  // Only a local process may drain this member, or any client could take all members out of service until they are
-  // restarted. `is_beside` is true if the caller used the local Unix socket, or presented the members' credentials or a
-  // secret that is handed out only on that socket. A loopback address is not enough, because requests through a sidecar
-  // proxy or a port-forward have one too.
+  // Only a process on this machine may drain this member. Otherwise any client could take all members out of service
+  // until they are restarted.
+  //
+  // `is_beside` is true if the caller used the local Unix socket, or presented the members' credentials or a secret
+  // that is handed out only on that socket. A loopback address is not enough, because requests through a sidecar proxy
+  // or a port-forward have one too.
   if (!is_beside) {
     co_return api::to_answer(api::Status{
         api::GrpcCode::permission_denied,
@@ -253,8 +257,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::changes(std::string question, C
   co_return api::HttpAnswer{.content_type = "application/octet-stream", .body = std::move(*increment), .headers = {}};
 }
 
-// The restored data itself defines the users, so no user login can authorize a restore. Instead, any caller that may
-// act as a member may upload the data.
+// The restored data itself defines the users, so no user login can authorize a restore. Instead, the caller must
+// present the secret or certificate with which the members authenticate each other, if they use one.
 net::Awaitable<api::HttpAnswer> OperatorService::restore(status::RestoreRequest wanted, std::string piece,
                                                          const Caller* caller) {
   if (view_.has_member_credentials() && !is_member(*caller)) {

@@ -20,9 +20,9 @@ class OperatorView {
  public:
   virtual ~OperatorView() = default;
   [[nodiscard]] virtual status::HealthInput health() = 0;
-  // Returns this member's row of the member table.
+  // Returns this member's status, as one row of the table of members that operators see.
   [[nodiscard]] virtual status::MemberRow own_row() = 0;
-  // Returns the rows of all members. Each row is requested from the member that it describes.
+  // Requests the status of every member from that member, and returns one status::MemberRow for each.
   virtual net::Awaitable<std::vector<status::MemberRow>> all_rows() = 0;
   // Collects the facts from which `doctor` diagnoses this member. This sends requests to the other members.
   virtual net::Awaitable<status::DoctorInput> doctor() = 0;

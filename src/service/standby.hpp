@@ -17,8 +17,9 @@ namespace whitewater::service {
 class Standby {
  public:
   using Refusal = std::optional<api::Status>;
-  // The result of a request to the source cluster. It is nullopt if this cluster has been promoted and the source has
-  // not executed the request. The caller then handles the request locally, as in any other cluster.
+  // The result of a request that a standby cluster sends to the source cluster that it replicates. It is nullopt if the
+  // standby has meanwhile taken over from the source, and the source has not executed the request. The caller must then
+  // execute the request locally.
   template <class T>
   using FromSource = std::optional<boost::system::result<T, api::Status>>;
 

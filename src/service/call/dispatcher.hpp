@@ -2,9 +2,9 @@
 // handler. It enforces the deadline and the "hasleader" metadata, checks cross-site requests that use a browser's
 // certificate, identifies the client, and updates the metrics.
 //
-// It also turns clients towards other members while this one is slow or partitioned, and delays calls during a restart.
-// If this member's data does not belong to the cluster that clients want to reach, it refuses all calls except an
-// operator's. Services owns this object, and it runs on the replica's thread.
+// While this member is slow or partitioned, the Dispatcher refuses calls so that clients retry them at other members.
+// It delays calls during a restart. If this member's data turns out to belong to the wrong cluster, it refuses all
+// calls except an operator's. The class Services owns this object, and it runs on the replica's thread.
 #pragma once
 
 #include <functional>

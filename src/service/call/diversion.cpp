@@ -17,9 +17,9 @@ constexpr std::string_view list_method = "/etcdserverpb.KV/RangeStream";
 constexpr std::string_view watch_method = "/etcdserverpb.Watch/Watch";
 constexpr std::string_view keep_alive_method = "/etcdserverpb.Lease/LeaseKeepAlive";
 constexpr base::Duration resume_time = base::seconds(1);
-// For this long after a partition begins, a LeaseKeepAlive stream may start without a leader. Some clients stop
-// renewing for good when they get the error "no leader". A reopened stream must therefore not get it sooner than an
-// open one would, whose renewals wait this long for a leader by default.
+// For this long after a partition begins, a new LeaseKeepAlive stream is accepted without a leader, because some
+// clients stop renewing for good after the error "no leader". The value matches how long a renewal on an existing
+// stream waits for a leader by default. A client that reopens its stream therefore gets the error no sooner.
 constexpr base::Duration renewal_time = base::seconds(7);
 
 // The longest time for which a partitioned member delays a RangeStream call before refusing it. gRPC retries a refused
@@ -50,8 +50,9 @@ Diversion::IsChosen callers_at(std::set<const net::Origin*> origins) {
   };
 }
 
-// Returns a predicate that selects the clients on any connection that `plan` mentions. This member closes their watch
-// streams and refuses their delayed RangeStream calls, so that they move to another member.
+// Returns a predicate that selects the clients on any connection that `plan` mentions. To move these clients to another
+// member, this member closes their watch streams and refuses any of their RangeStream calls that are still waiting to
+// start.
 Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan) {
   std::set<const net::Origin*> origins;
   for (const net::ConnectionOrder& order : plan.orders) origins.insert(order.origin.get());
@@ -59,12 +60,12 @@ Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan) {
   return callers_at(std::move(origins));
 }
 
-// Returns a predicate that selects the clients whose LeaseKeepAlive streams are closed, among those that `plan` tells
-// to reconnect. Closing such a stream has a cost, because the Go client then pauses its renewals for half a second.
-//
-// A member with a stalled disk can still renew leases, so it selects only clients that are known to have other
-// endpoints. A partitioned member cannot renew leases, so it selects all of them. So does a slow member, because it
-// disconnects only clients that have other endpoints or whose connection has stopped responding.
+// Returns a predicate that selects the clients whose LeaseKeepAlive streams should be closed, among those that `plan`
+// tells to reconnect. Closing such a stream makes the Go client pause its renewals for half a second, so the choice
+// depends on `severity`:
+// - A member with a stalled disk can still renew leases. It selects only clients known to have other endpoints.
+// - A partitioned member cannot renew leases, so it selects all of them.
+// - A slow member selects all of them too. Its plan lists only clients with other endpoints or a hung connection.
 Diversion::IsChosen renewers_in(const DiversionFsm::Plan& plan, Severity severity) {
   std::set<const net::Origin*> origins;
   for (const net::ConnectionOrder& order : plan.orders) {
@@ -96,8 +97,9 @@ struct Diversion::HeldList {
 // time, so that the client cannot reopen the streams on the same connection.
 Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers) {
   const bool is_sick = symptom != base::Symptom::none;
-  // This member keeps some clients away because they have other endpoints. If a healthy peer is lost, it may have been
-  // such a client's only other endpoint, so those clients must be let back in.
+  // While this member is unhealthy, it leaves new connections unanswered if their client has other endpoints. A peer
+  // that has just failed may have been such a client's only other endpoint, so this member must serve those clients
+  // again.
   const bool has_lost_peer = healthy_peers < std::exchange(healthy_peers_, healthy_peers);
   Orders orders;
   orders.ends_waits = fsm_ && (!is_sick || has_lost_peer);
@@ -138,9 +140,9 @@ Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std:
   return orders;
 }
 
-// Adds the HTTP/2 PINGs that `plan` asks for to `orders`, the connection commands that are executed now. The rest of
-// `plan` is kept for the next look(). Only the last command for each connection takes effect, so the PINGs go to the
-// front, where they cannot override a GOAWAY.
+// Splits `plan` in two. Its HTTP/2 PINGs are sent now, so they are added to `orders`. Everything else is saved in
+// `prepared_` and carried out 100 ms later, by the next look(). The PINGs go to the front of `orders`, because only the
+// last entry for a connection takes effect and a PING must not override a GOAWAY.
 void Diversion::prepare(DiversionFsm::Plan plan, std::vector<net::ConnectionOrder>& orders) {
   const auto pings = std::ranges::partition(plan.orders, [](const auto& order) { return order.kind != Kind::ping; });
   orders.insert(orders.begin(), pings.begin(), pings.end());

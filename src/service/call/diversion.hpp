@@ -23,10 +23,11 @@ class Diversion {
   struct Streams {
     std::function<void(const Visit&)> for_each_watch;
     std::function<void(const Visit&)> for_each_keep_alive;
-    // Prepares the chosen watch streams for being closed. A stream gets a progress notification if its client needs one
-    // to resume its watches.
+    // A callback that prepares to close the watch streams whose caller matches the predicate. A stream gets a progress
+    // notification if its client needs one to resume its watches.
     std::function<void(const IsChosen&)> prepare_watches;
-    // Closes the chosen watch streams, and returns how many of them required a leader.
+    // A callback that closes the watch streams whose caller matches the predicate, with the given status. It returns
+    // how many of those streams were opened with etcd's "require leader" option.
     std::function<std::size_t(const IsChosen&, const api::Status&)> end_watches;
     std::function<void(const IsChosen&, const api::Status&)> end_keep_alives;
   };
@@ -34,14 +35,15 @@ class Diversion {
   // What the network threads must do to client connections, in order to move clients away from a slow or partitioned
   // member.
   struct Orders {
-    // When this is set, every HTTP/2 connection gets a GOAWAY, including idle ones. The listed connections are exempt,
-    // because this member is delaying a RangeStream call on them and sends their GOAWAY when that delay ends. It is set
-    // only once for each disk stall or partition.
+    // If this is set, every HTTP/2 connection except the listed ones gets a GOAWAY, even if it is idle. That happens
+    // once each time this member's disk stalls or the member is partitioned. The listed connections have a RangeStream
+    // call that is waiting for the partition to end. They get their GOAWAY later, when that call is refused.
     std::optional<std::vector<DiversionFsm::Origin>> reconnect_all_except;
     // While this is true, each HTTP/1.1 connection is closed after its next response.
     bool closes_after_answers = false;
-    // An unhealthy member stalls the new connections of clients that it has moved to other members. If this is true, it
-    // serves those connections now, because it has recovered or another member has failed.
+    // When an unhealthy member disconnects a client that has other endpoints, it leaves that client's next connection
+    // unanswered, so that the client uses other members. If this is true, all such waiting connections are served now,
+    // because this member has recovered or another member has failed.
     bool ends_waits = false;
     std::vector<net::ConnectionOrder> connections;
   };
@@ -62,13 +64,14 @@ class Diversion {
   [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const api::Request& request,
                                                       const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of_stream(const api::Method& method, const CallContext& context);
-  // A partitioned member delays a RangeStream call before it starts. holds() returns true if the call must be delayed.
-  // hold() waits, and then returns an error unless the member has recovered in the meantime.
+  // A partitioned member does not refuse a RangeStream call at once, because gRPC retries a refused stream only once
+  // and the partition may be brief. holds() returns true if a new call must wait for that reason. hold() does the
+  // waiting, and then returns an error unless the member has recovered.
   [[nodiscard]] bool holds(const api::Method& method, const CallContext& context) const;
   net::Awaitable<std::optional<api::Status>> hold(const CallContext* context);
-  // Returns true if a new stream may start without a leader although it requires one ("hasleader"). That is allowed if
-  // it probably replaces a stream that this member has just closed to move its client elsewhere. The closed stream
-  // would have survived without a leader for a grace period, and its replacement must not fail sooner.
+  // Returns true if a new stream that requires a leader ("hasleader") may start although there is none. An unhealthy
+  // member closes streams so that their clients reconnect to other members, but a client may reopen its stream here. An
+  // open stream survives the loss of the leader for some seconds, so a reopened one must not fail at once either.
   [[nodiscard]] bool may_be_resumed(const api::Method& method, const CallContext& context) const;
   void on_resumed(const api::Method& method);
 
@@ -89,8 +92,8 @@ class Diversion {
   std::optional<DiversionFsm> fsm_;
   bool have_all_reconnected_ = false;
   std::size_t healthy_peers_ = 0;
-  // The connections to disconnect and the watch streams to close at the next look(). The previous look() chose them,
-  // and has prepared their watches for being resumed.
+  // The connections to disconnect and the watch streams to close at the next call of look(). The previous call chose
+  // them, and requested the progress notifications that their clients need to resume the watches at another member.
   DiversionFsm::Plan prepared_;
   std::list<HeldList*> lists_;
   std::size_t resumable_ = 0;

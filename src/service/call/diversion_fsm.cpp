@@ -10,21 +10,23 @@ using Kind = net::ConnectionOrder::Kind;
 
 // The retry backoff of etcd's Go client. With one endpoint it waits this long before each retry, and gives up after 100 attempts.
 constexpr base::Duration client_pause = base::milliseconds(25);
-// A request counts as a retry only if its time-out is at least this much shorter than that of an identical refused request.
+// A retry keeps the deadline of the original call, so it arrives with less time left. A request counts as a retry of an
+// identical refused request only if its timeout is shorter by at least this much.
 constexpr base::Duration pause_min = base::milliseconds(5);
 // If a client retries the same refused call at this member this many times, it is assumed to have no other endpoint. A
 // client that picks among three endpoints would do that for only one call in 3^12, or about 500,000.
 constexpr unsigned returns_max = 12;
-// An unhealthy member refuses calls to find out whether the client retries them at another member. The retries may cost
-// a call at most its timeout divided by `timeout_parts`, and at most `cost_max`. After that, the call is served here.
+// An unhealthy member refuses a call repeatedly, to find out whether the client retries it at another member. These two
+// constants limit the delay that this adds to the call: at most 1/`timeout_parts` of the call's timeout, and at most
+// `cost_max`. Once that is used up, the member serves the call.
 constexpr int timeout_parts = 8;
 constexpr base::Duration cost_max = base::seconds(1);
-// A partitioned member keeps refusing a call, to push it to another member, until the retries have used up its timeout
-// divided by this number. The share is large because the member could not serve the call anyway. It is not larger
-// because a call that timed out before its next retry would look as if another member had taken it.
+// A partitioned member cannot serve a call, so it keeps refusing it in the hope that the client retries at another
+// member. It stops when 1/`cut_off_timeout_parts` of the call's timeout has passed. If it went on, the call could time
+// out between two retries, and the missing retry would wrongly suggest that the client has other endpoints.
 constexpr int cut_off_timeout_parts = 2;
-// A call timeout of this length or more is treated as no timeout. A retry is normally told from a new, identical call
-// by having slightly less time left, but gRPC rounds such long timeouts too coarsely for that.
+// A call timeout of this length or more is treated as no timeout. This member recognizes the retry of a refused call by
+// its slightly shorter timeout. That does not work for such long timeouts, because gRPC rounds them too coarsely.
 constexpr base::Duration timeout_max = base::seconds(3600);
 // This member remembers each call that it refuses, to see whether the client retries it here or at another member. This
 // constant bounds the number of remembered calls over all connections. Beyond it, new calls are served instead of
@@ -35,24 +37,25 @@ constexpr std::size_t remembered_calls_max = 32'768;
 // another member. PINGs are sent every 100 ms. The first may predate the refusal, the second proves that the client has
 // received the refusal, and the other three give it 300 ms to retry.
 constexpr std::uint64_t absent_acks = 5;
-// A client is assumed to have other endpoints once it has failed to retry refused calls at this member on this many
-// separate occasions. Once is not enough, because the application may just have cancelled those calls.
+// If this member refuses a call and no retry arrives, the client has probably retried at another member. After this
+// many such occasions, the client is assumed to have other endpoints. Once is not enough, because the application may
+// just have cancelled the call.
 constexpr unsigned departures_min = 3;
-// A refused call that the client does not retry at this member suggests that it has other endpoints. That evidence is
-// ignored if this member saw more than this many retries per such call. A client with several endpoints would send at
-// least half of its retries elsewhere.
+// When this member refuses calls, a client with several endpoints sends at least half of its retries to other members.
+// So a few missing retries prove nothing if most retries come back here. The client counts as having other endpoints
+// only if at most this many retries arrive here for each call whose retry is missing.
 constexpr unsigned returns_per_departure_max = 3;
 
 constexpr unsigned refused_watches_max = 4;
 constexpr base::Duration refused_watch_lifetime = base::seconds(1);
-// A client without streams is told to reconnect only after this member's disk stall or partition has lasted this long.
-// Packet loss causes brief partitions, and reconnecting over the same lossy link would fail more calls than waiting
-// does. The delay is still short enough that a client whose call times out after five seconds makes its next call on a
-// new connection.
+// How long this member's disk stall or partition must last before it tells clients without open watch or keep-alive
+// streams to reconnect. Packet loss causes brief partitions, and reconnecting over the same lossy link would fail more
+// calls than waiting does. The delay is below five seconds, a common call timeout, so that the call after a timed-out
+// one already uses a new connection.
 constexpr base::Duration reconnect_delay = base::seconds(4);
-// A load balancer may route a reconnecting client back to this unhealthy member, which then tells it to reconnect again
-// after a backoff. These constants bound that backoff. It equals the time for which the member had been unhealthy when
-// the client connected.
+// A load balancer may route a reconnecting client back to this unhealthy member, which waits for a while and then tells
+// the client to reconnect again. The wait is as long as the member had been unhealthy when the client connected, but at
+// least `stay_min` and at most `stay_max`.
 constexpr base::Duration stay_min = base::seconds(1);
 constexpr base::Duration stay_max = base::seconds(10);
 
@@ -98,9 +101,9 @@ bool DiversionFsm::refuses(const Origin& origin, Call call) {
   return true;
 }
 
-// Searches the calls that this member has refused for the one that `call` retries, and returns refused.end() if there
-// is none. A match has the same request and a slightly longer timeout, because a retry has less time left while a new
-// call starts with its full timeout. Without a timeout, any identical request matches.
+// Returns the refused call of which `call` is a retry, or refused.end() if there is none. A retry repeats the same
+// request with less time left, whereas a new call starts with its full timeout. So `call` must have a shorter timeout
+// than the refused call had. If `call` has no timeout, the same request is enough.
 DiversionFsm::RefusedCalls::iterator DiversionFsm::find_earlier(RefusedCalls& refused, const Call& call) {
   const auto at_least = call.timeout ? std::optional(*call.timeout + pause_min) : std::nullopt;
   const auto found = refused.lower_bound({call.fingerprint, at_least});
@@ -121,8 +124,9 @@ bool DiversionFsm::can_afford_refusal(const net::Origin& origin, const Refused& 
 
 bool DiversionFsm::refuses_watch(base::Instant now, const Origin& origin) {
   Connection& connection = find(origin);
-  // look() closes a connection's watch streams once, so that the client reopens them at another member. Refusing a new
-  // stream has the same effect, so keep look() from closing a stream that is accepted after these refusals.
+  // look() normally closes a connection's watch streams one time, to make the client reopen them at another member.
+  // Refusing a new stream gives the client the same chance to move. So mark the watches as moved, and look() will not
+  // close the stream if the client keeps coming back and is finally accepted.
   connection.have_watches_moved = true;
   if (now - connection.watch_refused_at >= refused_watch_lifetime) connection.refused_watches = 0;
   if (connection.stays || connection.refused_watches == refused_watches_max) return false;
@@ -147,9 +151,9 @@ void DiversionFsm::forget_departures() {
   }
 }
 
-// Judges the refused calls that the client has had enough time to retry, and updates the evidence on whether it has
-// other endpoints. A call that was never retried at this member counts as having moved to another one. A call that was
-// retried here does not, because the client may simply have run out of retries.
+// Updates the evidence on whether the client has other endpoints, from the refused calls that it has had enough time to
+// retry. If no retry of a call arrived here, the client is assumed to have retried at another member. If retries
+// arrived and then stopped, that is not assumed, because the client may simply have given up.
 void DiversionFsm::count_outcomes(Connection& connection, std::uint64_t acks) {
   unsigned returns = 0;
   unsigned departed = 0;
@@ -212,9 +216,9 @@ DiversionFsm::Plan DiversionFsm::look(base::Instant now) {
       connection.refused.clear();
       connection.served.clear();
     } else if (has_watches_to_move(connection) && connection.is_measured(*origin)) {
-      // Close this slow member's watch streams, so that the client reopens them at another member. This waits until the
-      // client has answered a PING. A client that cannot answer could not reopen its watches either, although it may
-      // still be receiving their events.
+      // Close the connection's watch streams, so that the client reopens them at a faster member. Do so only after the
+      // client has answered a PING. Otherwise its link may work in one direction only, and it would lose watches that
+      // still deliver events and that it could not reopen.
       connection.have_watches_moved = true;
       plan.moved_watches.push_back(origin);
     }

@@ -61,25 +61,25 @@ class DiversionFsm {
   // Returns true if this member's disk stall or partition has lasted so long that all clients should be told to
   // reconnect.
   [[nodiscard]] bool should_all_reconnect(base::Instant now) const;
-  // Returns true if this call should be refused, so that the client retries it at another endpoint. Call this for each
-  // call that needs the cluster, before any work for it has started.
+  // Returns true if the client's request should be refused, so that the client retries it at another endpoint. Call
+  // this before starting work on any request that involves other members, such as a write or a linearizable read.
   [[nodiscard]] bool refuses(const Origin& origin, Call call);
   // Returns true if a new watch stream should be refused, so that the client opens it at another member. Call this only
   // if the client's library retries refused streams, as etcd's Go client does.
   [[nodiscard]] bool refuses_watch(base::Instant now, const Origin& origin);
-  // Records that this connection has a stream which another member would serve better. Call this for each such stream
-  // before each look().
+  // Records that this connection has a watch or lease keep-alive stream that should move to a healthy member. look()
+  // decides what to do with the connection and then forgets the stream, so call this again before each look().
   void on_stream(const Origin& origin);
-  // Reports that this connection carries lease renewals and may hang, because this member's network drops large
-  // packets. One large request would then block every renewal after it. If the connection stops answering PINGs, its
-  // client is told to reconnect. The report lasts until the next look(), so repeat it before each one.
+  // Marks a connection that carries lease renewals while this member's network is dropping large packets. One large
+  // request would hang such a connection and block all renewals after it. So the client is told to reconnect if it
+  // stops answering PINGs. Each look() clears the mark, so call this again before the next one.
   void on_renewals_at_risk(const Origin& origin);
-  // Records that this partitioned member is delaying a RangeStream call on this connection, and schedules a GOAWAY for
-  // `due`. The call is refused together with that GOAWAY, so that its retry uses a new connection. Both happen earlier
-  // if the client turns out to have other endpoints.
+  // Records that a RangeStream call on the connection `origin` is waiting because this member is partitioned. At the
+  // time `due`, the member refuses the call and sends a GOAWAY, so that the client retries on a new connection. If the
+  // client turns out to have other endpoints, the member does not wait until `due`.
   void on_list(const Origin& origin, base::Instant due);
-  // Forgets which clients seem to have other endpoints, as inferred from refused calls that were not retried here. Call
-  // this when another member has failed, because it may have been the endpoint that those clients used.
+  // Discards the evidence that clients have other endpoints, so that this member finds out again for each client. Call
+  // this when another member has failed, because that member may have been a client's only other endpoint.
   void forget_departures();
   // Decides which connections get a PING or a GOAWAY now, and which have their watch streams closed. Call this ten
   // times a second.
@@ -97,22 +97,22 @@ class DiversionFsm {
   using Key = std::pair<std::uint64_t, std::optional<base::Duration>>;
   using RefusedCalls = std::multimap<Key, Refused>;
   struct Connection {
-    // The number of PINGs that the client had acknowledged before this member became unhealthy. They say nothing about
-    // the current round-trip time.
+    // The number of HTTP/2 PINGs that the client had acknowledged before this member became unhealthy. The connection's
+    // round-trip time counts as current only once the client has acknowledged more than that.
     std::uint64_t stale_acks = 0;
     bool stays = false;  // True if the client would not retry at another endpoint, so that its calls are served here.
     bool has_call = false;  // True if a call has arrived since the last look().
     bool has_stream = false;
     bool have_watches_moved = false;
     RefusedCalls refused{};
-    // The calls that this member refused at first, and served when the client retried them here. Their retries
-    // still count as evidence that the client has no other endpoint.
+    // The calls that this member refused at first and served on a later retry. They are kept until their retries have
+    // been counted, because a client that keeps retrying at the same member probably has no other endpoint.
     std::vector<Refused> served{};
-    // How often the client has retried refused calls at this member, since it last seemed to retry one elsewhere. A
-    // high count means that it has no other endpoint.
+    // How often the client has retried refused calls at this same member. A high count means that it has no other
+    // endpoint. The count is reset whenever the client seems to have retried at another member.
     unsigned returns = 0;
-    // How often the client has seemed to retry refused calls at another member, because they did not arrive here again.
-    // It rises by at most one per look().
+    // How often this member has refused calls and then seen no retry, which suggests that the client retried at another
+    // member. All such calls that one look() finds count as one.
     unsigned departures = 0;
     unsigned refused_watches = 0;
     base::Instant watch_refused_at{};
@@ -138,7 +138,8 @@ class DiversionFsm {
   base::Instant began_;
   Severity severity_;
   std::map<std::weak_ptr<const net::Origin>, Connection, std::owner_less<>> connections_;
-  // The number of refused calls that are tracked over all connections. It is exact only right after a look().
+  // The number of calls, over all connections, that this unhealthy member has refused and still remembers in order to
+  // recognize their retries. It is exact only right after a look().
   std::size_t remembered_calls_ = 0;
 };
 

@@ -40,11 +40,11 @@ struct KvState {
 // The form in which the key-value pairs of a range are returned.
 enum class RangeForm : std::uint8_t {
   whole,  // As one kv::RangeResponse. This is for callers inside this process, which read only a few keys.
-  // The pairs form the response to a Range call. A long response is sent in chunks, and its ResponseHeader precedes the
+  // As the response to a Range call. A long response is sent in chunks, and its ResponseHeader precedes the key-value
   // pairs.
   message,
-  // The pairs form the response to a RangeStream call. A long response is sent in chunks, and its ResponseHeader
-  // follows the pairs.
+  // As the response to a RangeStream call. A long response is sent in chunks, and its ResponseHeader follows the
+  // key-value pairs.
   stream,
 };
 
@@ -54,8 +54,8 @@ struct Refuse {
   api::Status status;
 };
 
-// The next six actions suspend the call while they wait for something. Most of them can also fail the call with an
-// error.
+// Each of the next six actions makes a client's KV request wait, for example for a permission check or a read barrier.
+// Most of them can also fail the request with an error.
 struct AskGuard {
   Need need;
 };

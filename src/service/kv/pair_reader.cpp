@@ -11,8 +11,8 @@
 namespace whitewater::service {
 namespace {
 
-// The time for which measure() may run before it yields to the reactor. Measuring one batch of keys takes only
-// microseconds, unless many of them have changed since the read's revision.
+// How long PairReader::measure(), which computes the size of a Range response, may run before it yields to the reactor.
+// One batch of keys takes only microseconds, unless many of them have changed since the requested revision.
 constexpr base::Duration measuring_time_per_turn = base::microseconds(500);
 // While memory is plentiful, this many batches of keys are combined into one chunk. That saves socket writes, each of
 // which wakes up the client.
@@ -76,10 +76,11 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
   }
 }
 
-// Finishes begin(), which has looked up the first keys of the range. These lookups point into the key index, and do not
-// stay valid across a suspension. If the whole result is small, this reads its values now and returns 0. Otherwise it
-// discards the lookups and returns the memory that their pairs will need, so that a response that does not fit is
-// refused before it starts.
+// Finishes begin(), which has found the first keys of the range in the key index. If the whole result is small, this
+// function reads the values now and returns 0.
+//
+// Otherwise it discards the found index entries, because they become invalid when the coroutine suspends. It returns
+// the memory that those keys and their values will need, so that begin() can refuse a response that does not fit.
 boost::system::result<std::size_t, api::Status> PairReader::end_begin() {
   const std::size_t located_bytes = encoded_bytes(read_.located(), &kv::LocatedPair::head);
   is_in_memory_ = read_.is_done() && located_bytes <= bytes_per_turn;
@@ -115,7 +116,8 @@ net::Awaitable<boost::system::result<std::uint64_t, api::Status>> PairReader::me
 
 net::Awaitable<boost::system::result<api::EncodedPairs, api::Status>> PairReader::take() {
   if (is_in_memory_) co_return take_from_memory();
-  const bool has_room = taken_bytes_ == 0;  // begin() has already reserved the memory for the first chunk.
+  // The first chunk of the response need not wait for memory, because begin() has already reserved it.
+  const bool has_room = taken_bytes_ == 0;
   if (!has_room) memory_.hold(0);
   while (!read_.is_done()) {
     co_await wait_for_read_slice(flow_);

@@ -46,8 +46,9 @@ Action ReadFsm::pace() {
 Action ReadFsm::admit() {
   stage_ = Stage::admitted;
   Need need = may_read();
-  // Only a single-key read may be authorized right here. Any other read needs a coroutine, which may start in a later
-  // reactor turn, so that coroutine has to check the permissions itself.
+  // The data must be read in the same reactor turn in which the permissions are checked, or they could change in
+  // between. That holds here only for a single-key read. Any other read runs in a coroutine that may start later, so
+  // AskGuard makes that coroutine do the check.
   if (may_try_key() && kv_.host.guard().admits_at_once(caller_, need)) return read();
   return action::AskGuard{std::move(need)};
 }

@@ -5,7 +5,8 @@
 namespace whitewater::service {
 namespace {
 
-// Holds a reactor's read pacer. It is an Asio service, so that it lives exactly as long as its reactor.
+// Holds the net::Pacer that limits how much time long range reads may take in each turn of the reactor's event loop. It
+// is an Asio service, so that it lives exactly as long as the reactor.
 struct ReadPacer final : boost::asio::io_context::service {
   static inline boost::asio::io_context::id id;
 

@@ -15,8 +15,8 @@ namespace whitewater::service {
 namespace {
 
 constexpr std::size_t waiting_answers_max = 1024;
-// An upper bound for the ratio of a pair's size in memory to the size of its stored record. Even an empty pair stays
-// below it.
+// A key-value pair takes at most this many times as many bytes in memory as its record does in the store. That holds
+// even if its key and value are empty.
 constexpr std::uint64_t pair_bytes_per_record_byte = 3;
 
 bool is_too_large(const kv::CommandResponse& response) {
@@ -24,7 +24,7 @@ bool is_too_large(const kv::CommandResponse& response) {
   return refusal != nullptr && *refusal == kv::ErrorCode::response_too_large;
 }
 
-// Reads the next slice of `txn`. Returns false if the store is damaged.
+// Reads the next batch of key-value pairs for the response to `txn`. Returns false if the store is damaged.
 bool try_to_read(const ReplicaAccess& replica, kv::Txn& txn, std::size_t bytes_max) {
   if (replica.is_store_damaged()) return false;
   try {
@@ -77,8 +77,9 @@ net::Awaitable<TxnReader::Outcome> TxnReader::run(const ReplicaAccess* replica, 
       co_await wait_for_read_slice(flow);
       continue;
     }
-    // Release the memory and start over later with a reservation of twice the current size. Doubling bounds the amount
-    // of work that is repeated.
+    // This large response does not fit into the memory budget, or another large response is ahead of it. Discard what
+    // has been read so far, and read it again once twice as much memory can be reserved. Doubling bounds the amount of
+    // work that is repeated.
     reserved_bytes = std::max(txn->held_bytes(), std::min(2 * txn->held_bytes(), write_bytes_max()));
     txn->rewind();
     memory.reset();
@@ -101,8 +102,8 @@ net::Awaitable<TxnReader::Outcome> TxnReader::read(const ReplicaAccess* replica,
 
 std::size_t TxnReader::bytes_max(Purpose purpose) const {
   if (purpose == Purpose::read) return read_answer_bytes_max(answers_);
-  // The check before a write allows only three quarters of the memory budget. The rest is headroom for data that other
-  // clients write between the check and the apply.
+  // Before a write is proposed, a trial read checks that its response would fit into three quarters of the memory
+  // budget. The last quarter is headroom, because other clients may add data before the write is applied.
   const std::size_t checked_bytes = std::min(answers_.bytes_max() / 4 * 3, whole_answer_bytes_max);
   return purpose == Purpose::trial_of_write ? checked_bytes : checked_bytes / 3 * 4;
 }

@@ -28,8 +28,8 @@ class TxnReader {
   // Returns true if the response to a write could exceed the size limit, so that check_write() is needed. It returns
   // false for most writes, which cannot read that much whatever the store contains.
   [[nodiscard]] bool may_be_too_large(const kv::ReadExtent& extent, kv::Level level) const;
-  // Runs the reads of `write` as a trial before the write is proposed. Returns an error if the response would be too
-  // large or the trial fails.
+  // Checks the size of the response to `write` before the write is proposed. To do so, it reads the key-value pairs
+  // that the response would contain. Returns an error if they are too large or cannot be read.
   net::Awaitable<std::optional<api::Status>> check_write(ReplicaAccess* replica, const kv::Command* write,
                                                          base::Flow flow = {});
   // Reads and returns the response to a write that was applied at `revision`.

@@ -9,9 +9,9 @@
 namespace whitewater::service {
 namespace {
 
-// New calls are refused once this many notices of abandoned or refused calls are queued for the replica's thread. They
-// pile up only while the replica's thread is stalled. The limit is a count, because no memory budget would bound
-// requests that have no body.
+// A network thread sends the replica's thread a message for each call that a client abandons or that is refused. These
+// messages pile up if the replica's thread stalls, so new calls are refused once this many are queued. The memory
+// budget for requests cannot serve as the limit, because it counts only request bodies, which may be empty.
 constexpr std::uint64_t unattended_max = 8192;
 
 api::Status refuse_crossing() { return api::to_status(api::Error::too_many_requests); }

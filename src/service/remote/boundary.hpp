@@ -33,8 +33,8 @@ class RemoteBoundary final : public Boundary {
   };
 
   RemoteBoundary(const Network& network, const Replica& replica, net::MemoryShare& answers);
-  // Releases the calls whose final mailbox message was never delivered. The network thread and the replica's tasks must
-  // have ended before.
+  // Frees the state of any calls that the replica's thread still holds, because the message that they had ended never
+  // arrived from the network thread. The network thread and the replica's tasks must have stopped before this runs.
   ~RemoteBoundary() override;
   RemoteBoundary(const RemoteBoundary&) = delete;
   RemoteBoundary& operator=(const RemoteBoundary&) = delete;

@@ -34,8 +34,8 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
     ~Attendance();
     Attendance(Attendance&&) = default;
     Attendance& operator=(Attendance&&) = delete;
-    // Keeps the destructor from telling the replica's thread that the caller no longer waits. Use this to avoid a
-    // needless cross-thread message when that thread has already finished with the client's request.
+    // Disarms this guard, so that its destructor sends no message to the replica's thread. Use this to save a
+    // cross-thread message when the replica's thread has already finished with the call.
     void end_quietly() { crossing_.reset(); }
 
    private:

@@ -84,9 +84,9 @@ class RemoteStream final : public Crossing, private ClientStream {
       sides_.to_replica.send([stream = self(), request = std::move(request), bytes]() mutable {
         stream->on_request(std::move(request), bytes);
       });
-      // Delay the next read until the stream's handler has consumed the requests sent to it. The client's connection
-      // keeps a message charged to the memory budget until the next read, so a large request stays charged while it
-      // waits.
+      // Stop reading from the client while too many bytes are waiting for the stream's handler. This also keeps a large
+      // waiting request within the memory budget, because the connection counts the last message against that budget
+      // until the next read.
       while (has_more && unread_bytes_ >= read_ahead_bytes) co_await may_read_.wait();
     }
   }

@@ -1,6 +1,6 @@
 // Connects a stream's client on a network thread to its handler on the replica's thread. A limited amount of requests
-// is read ahead. Writing a response blocks the handler until the client has accepted it, just as on a single thread,
-// unless the response has `is_followed` set.
+// is read ahead. When the handler writes a response, it normally waits until the client has accepted it. If the handler
+// sets Reply::is_followed to announce that another response comes at once, it may write ahead by a limited amount.
 #pragma once
 
 #include "service/remote/crossing.hpp"
