@@ -14,8 +14,9 @@ struct OwnPage {
   std::vector<kv::KeyValue> pairs;
   // The number of keys in the store from the start of this page onward, including those of this page.
   std::uint64_t keys_left = 0;
-  // The request that reads the key range of `pairs` from the standby's source cluster, for comparison. The range ends
-  // where `pairs` does, because etcd counts all keys of a range, whatever the limit.
+  // The request that reads the same key range from the standby's source cluster, for comparison. Unless this is the
+  // last page, the range ends after the last key in `pairs`. An open-ended range with a limit would be slow, because
+  // etcd would still count all remaining keys for every page.
   kv::RangeRequest request;
 };
 

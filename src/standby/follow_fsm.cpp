@@ -10,8 +10,9 @@
 namespace whitewater::standby {
 namespace {
 
-// The replication watch starts at a revision that the standby already has. To detect diverged histories, at least this
-// many of that revision's last changes are compared with the store.
+// A standby starts watching its source cluster at a revision that it already has, and compares that revision's events
+// with its store to detect diverged histories. Of a very large revision, only the final events are compared, but at
+// least this many.
 constexpr std::ptrdiff_t compared_changes_min = 128;
 
 // Returns whether the changes of one revision touch a key twice. This happens because etcd lets a transaction delete
@@ -81,10 +82,10 @@ void FollowFsm::load_in_parts(const kv::Store& store) {
   open_->changes.clear();
 }
 
-// Emits the commands for a revision whose changes have all arrived. Normally this is one MirrorRevision, whose changes
-// the store validates against the keys as they were before the revision. A second change of the same key would fail
-// that validation, so such a revision is written between BeginLoad and EndLoad, like one that is too large for one log
-// entry.
+// Emits the Raft commands for a revision whose changes have all arrived from the source cluster. Normally that is a
+// single MirrorRevision command. Two kinds of revision are instead written in parts, between BeginLoad and EndLoad:
+// - A revision that is too large for one log entry.
+// - A revision that changes a key twice. The store would reject its second change in a MirrorRevision.
 std::optional<Loss> FollowFsm::end_revision(const kv::Store& store) {
   if (is_repeat()) {
     if (!has_same_changes(store))

@@ -45,7 +45,9 @@ class FollowFsm {
   // The revision that is being received. More of its changes may still arrive.
   struct Open {
     kv::Revision revision = 0;
-    std::vector<kv::Change> changes{};  // The changes that have not been put into a command yet.
+    // The key changes of this revision that have been received, but not yet turned into a command for the standby's
+    // Raft log.
+    std::vector<kv::Change> changes{};
     std::size_t size_bytes = 0;
     bool has_puts = false;
     std::uint32_t loaded_count = 0;

@@ -24,8 +24,8 @@ void ForwardedCalls::forget_ended_leases(base::Instant now, const kv::Store& sto
 
 ForwardedAnswer ForwardedCalls::answer(base::Instant now, const ForwardedQuestion& question) const {
   ForwardedAnswer answer{std::vector<bool>(question.revision_count)};
-  // A binary search skips the writes that precede the requested revisions, because a full scan would hold up the
-  // replica's thread.
+  // `writes_` lists the writes that this member has forwarded to the source cluster, and can be long. Use a binary
+  // search to skip those up to the revision `question.after`, because a full scan would hold up the replica's thread.
   auto write = question.revision_count == 0 ? writes_.end()
                                             : std::ranges::upper_bound(writes_, question.after, {}, &Write::highest);
   for (; write != writes_.end(); ++write) {

@@ -27,15 +27,16 @@ enum class Route : std::uint8_t {
 // Returns the error for a client's request that a standby cannot serve, because route_of() has returned `refused` or
 // the request has waited too long. The request has had no effect.
 [[nodiscard]] api::Status refusal_of(const kv::StandbyState& state, ClientCall call);
-// Returns whether a request that failed at the source is retryable: it has had no effect there, and the source may
-// accept it a moment later.
+// Returns whether a standby may retry a request that it forwarded to the source cluster that it replicates. That is the
+// case if the failed request has had no effect there, and may be accepted a moment later.
 [[nodiscard]] bool is_worth_repeating(const Failure& failure);
 
 enum class Arrival : std::uint8_t {
   pending,
   applied,
-  // The standby will never receive the source cluster's revision, because it has diverged or was promoted without it.
-  // Its store may use the same revision number for different changes.
+  // The standby will never apply the revision in question, because the standby's history has diverged from its source
+  // cluster's, or because it took over before that revision arrived. The standby may use the same revision number for
+  // different changes.
   unknown,
 };
 // Reports whether the standby's store has applied the given revision of the cluster that it replicates, may still apply
@@ -56,9 +57,9 @@ class LagMeter {
   void on_answer(base::Instant now, kv::Revision revision);
   void on_applied(base::Instant now, const kv::Store& store);
 
-  // The requests for the source cluster's current revision are numbered in sequence. Returns the number of the latest
-  // one whose reported revision the standby's store has reached. The store then has everything that the source had when
-  // that request was sent.
+  // The member repeatedly asks the standby's source cluster for its current revision, and numbers these requests.
+  // Returns the highest request number that the local store has caught up with. The store has everything that the
+  // source had when that request was sent.
   [[nodiscard]] std::uint64_t reached_question() const { return reached_; }
   // Returns how far this member's store lags behind the cluster that the standby replicates, or nullopt if that cluster
   // has never reported its revision.

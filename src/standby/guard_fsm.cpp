@@ -85,8 +85,9 @@ void GuardFsm::on_failure(base::Instant now, const Failure& failure, bool is_gon
     notices_.push_back({base::LogLevel::info, "standby", "the source is gone; remove source_endpoints", {}});
 }
 
-// An operator who forces a standby's promotion has made sure that its source cluster is stopped, so no client can renew
-// a lease there. Leases therefore expire normally in that case, unless the source turns out to be responding after all.
+// After a standby takes over, it normally keeps an expired lease while a client may still renew it at the former source
+// cluster. A forced promotion is the exception, because the operator has made sure that the source is stopped. Expired
+// leases are then revoked at once, as long as the source does not respond.
 bool GuardFsm::may_end(base::Instant now, const kv::Store& store, kv::LeaseId lease, bool is_inherited) {
   if (store.standby().phase == kv::StandbyPhase::forced && kept_.contact() != Contact::answers) return true;
   if (has_list_ && !holders_.is_listed(lease)) return true;

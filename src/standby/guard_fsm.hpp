@@ -43,8 +43,8 @@ class GuardFsm {
   std::vector<base::LogLine>& notices_;
   KeptLeases kept_;
   Fence fence_ = Fence::unknown;
-  // Whether the source cluster's leases have been listed since the standby stopped its writes with the CORRUPT alarm.
-  // One listing is enough, because a cluster with that alarm neither grants nor revokes leases.
+  // Whether the source cluster's leases have been listed since the standby raised the CORRUPT alarm there to make the
+  // source read-only. One listing is enough, because a cluster with that alarm neither grants nor revokes leases.
   bool has_list_ = false;
   bool has_other_history_ = false;
   bool has_told_gone_ = false;

@@ -7,8 +7,8 @@
 namespace whitewater::standby {
 namespace {
 
-// An expired lease whose revocation was postponed is dropped from `kept_` if may_end() is not called for it for this
-// long. The lessor calls more often than this for as long as the lease stays expired.
+// While the revocation of an expired lease is postponed, the lessor keeps calling may_end() for it. If these calls stop
+// for this long, the lease must have been renewed or revoked, so KeptLeases stops tracking it.
 constexpr base::Duration wish_lifetime = base::seconds(5);
 // How long a promoted standby trusts its former source cluster's report that a lease has expired there. The time is
 // short because an election in that cluster gives every lease its full TTL again.
@@ -25,10 +25,11 @@ void KeptLeases::set_contact(base::Instant now, Contact contact) {
   if (std::exchange(contact_, contact) != contact || has_gap) since_ = now;
 }
 
-// A lease that has expired in this promoted standby may still be renewed at its former source cluster. If the source is
-// unreachable, a lease that was granted or renewed here may be revoked, because its holder has evidently moved here.
-// Any other lease is kept until one TTL after the source has shut down, because its holder can rely on it for that
-// long.
+// A lease that has expired in this promoted standby may still be renewed by a client at the former source cluster. So
+// the lease may be revoked only in one of these cases:
+// - The source has just reported that the lease has expired there too.
+// - The source does not respond, but the lease was granted or renewed here, so its client uses this cluster.
+// - The source has been shut down for a full TTL, so even a last renewal there has run out.
 bool KeptLeases::may_end(base::Instant now, const kv::Lease& lease, bool is_inherited) {
   const auto found = kept_.find(lease.id);
   const Kept known = found != kept_.end() ? found->second : Kept();

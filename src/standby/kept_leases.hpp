@@ -26,9 +26,9 @@ class KeptLeases {
   void set_contact(base::Instant now, Contact contact);
   [[nodiscard]] Contact contact() const { return contact_; }
 
-  // Returns whether a lease that has expired in this promoted standby may be revoked now, given that its holder may
-  // still renew it at the former source cluster. If not, take_questions() later returns the lease, so that it is
-  // queried there.
+  // Returns whether a lease that has expired in this promoted standby may be revoked now. Returns false while a client
+  // may still be renewing the lease at the former source cluster. take_questions() then returns the lease's id, so that
+  // the caller can ask the source for its remaining time.
   [[nodiscard]] bool may_end(base::Instant now, const kv::Lease& lease, bool is_inherited);
   [[nodiscard]] std::vector<kv::LeaseId> take_questions(base::Instant now);
   void on_times(std::span<const LeaseTime> times);
@@ -40,7 +40,8 @@ class KeptLeases {
   struct Kept {
     base::Instant wanted_at{};  // When the lessor last asked to revoke the lease.
     base::Instant ask_at{};
-    // Since when the standby's former source cluster has reported that this lease has less than a second left.
+    // The time at which the standby's former source cluster first reported zero remaining seconds for this lease. Any
+    // other report clears it.
     std::optional<base::Instant> zero_at{};
     std::optional<base::Instant> over_at{};
     // Whether the lease was still alive at the standby's former source cluster when it was last queried there.

@@ -14,8 +14,8 @@ namespace {
 using OrderAction = status::StandbyOrder::Action;
 
 // How long a standby that is to be promoted waits for clients to stop using its source cluster directly. A client
-// counts as active for `quiet_time` after it was last seen. So the wait outlasts a client that was last seen before it
-// began, but not one that keeps using the source.
+// counts as active for `quiet_time` after it was last seen. The wait is slightly longer, so that a client that stopped
+// just before the wait does not block the promotion.
 constexpr base::Duration check_wait_max = quiet_time + base::seconds(2);
 constexpr base::Duration scrape_interval = base::seconds(5);
 constexpr base::Duration scrape_interval_of_check = base::seconds(1);
@@ -78,8 +78,9 @@ Inquiry LeaderFsm::next_inquiry(base::Instant now, const kv::Store& store) {
   had_own_watch_ = is_watching_;
   inquired_at_ = now;
   if (contact_.wants_survey(now)) return Inquiry::survey;
-  // When the pre-promotion check begins, scrape the source cluster's read counters before the slow comparison of its
-  // members (Inquiry::audit). Otherwise a client's read from before the check would seem to have happened during it.
+  // A client's read is dated by the scrape of the source cluster's metrics that first shows it. So when the
+  // pre-promotion check begins, scrape before starting the slow comparison of the source's members (Inquiry::audit).
+  // Otherwise a read from before the check would get a late date, and its client would seem to be still active.
   const bool is_watching_clients = is_checking() && !check_.order.only_compares;
   const bool is_scrape_due = now - scraped_at_ >= (is_watching_clients ? scrape_interval_of_check : scrape_interval);
   const bool comes_first = is_watching_clients && scraped_at_ < check_.began_at;
@@ -126,8 +127,9 @@ void LeaderFsm::end_check_round(base::Instant now, const kv::Store& store) {
     check_.observed_from = now;
     return;
   }
-  // With many leases, querying them all takes long, and clients may have written to the source cluster since this poll
-  // began. In that case, poll once more before deciding whether the standby can be promoted.
+  // The first poll that could end the pre-promotion check queries every lease at the source cluster, which can take
+  // long. Clients may have written to the source in that time without this poll seeing it. So if the poll was slow, run
+  // another one before deciding.
   if (!std::exchange(check_.has_swept, true) && now - last_sighting_->second > options_.poll_interval) return;
   const base::Instant limit = *check_.observed_from + check_wait_max;
   if (!round_->is_drained && now >= limit) {

@@ -141,10 +141,12 @@ LeaderFsm::Step LeaderFsm::go_on_with_round(base::Instant now, const kv::Store& 
   return stage == Stage::copies_users ? copy_users(now, store) : Step();
 }
 
-// A promotion attempt stops the source cluster's writes with a CORRUPT alarm (a "fence"). This returns an action that
-// clears such an alarm if its attempt was rolled back. One can be left over because the request that raises it may
-// arrive after the rollback. A rolled-back attempt never completes, so even a deposed leader may clear its alarm
-// (hazard S108).
+// Returns an action that clears a leftover CORRUPT alarm at the source cluster that this standby replicates, if there
+// is such an alarm.
+//
+// Each attempt to take over from the source raises that alarm (a "fence") to make the source read-only. If the attempt
+// is rolled back, a delayed request may still raise the alarm afterwards. A rolled-back attempt never completes, so
+// even a deposed leader may safely clear its alarm (hazard S108).
 LeaderFsm::Step LeaderFsm::lift_old_fence(const kv::StandbyState& state) {
   std::vector<std::uint64_t>& alarms = round_->view.corrupt_alarms;
   const auto old = std::ranges::find_if(alarms, [&](std::uint64_t alarm) {
@@ -200,9 +202,9 @@ LeaderFsm::Step LeaderFsm::drain(base::Instant now, const kv::Store& store, bool
   return std::nullopt;
 }
 
-// Chooses the leases whose TTL the standby queries at its source cluster during this poll. Leases that it already has
-// are queried too, because an id may have been granted again with a different TTL. A pre-promotion check queries all
-// leases at its start and at its end, to detect renewals.
+// Chooses the leases whose TTL the standby queries at its source cluster during this poll. Besides new leases, it
+// chooses some known ones, because a lease id may have been granted again with a different TTL. The check that precedes
+// a promotion queries every lease in both its first and its last poll, to detect renewals in between.
 void LeaderFsm::choose_leases(base::Instant now, const kv::Store& store) {
   const SourceView& view = round_->view;
   Holders& holders = census_.holders;
@@ -360,8 +362,9 @@ void LeaderFsm::on_failure(base::Instant now, const kv::Store& store, const Fail
     if (failure.kind != Kind::local) guard_.on_failure(now, failure, contact_.is_gone(now));
     return;
   }
-  // A single poll does not prove that the standby's source cluster was restored from a backup, because the member that
-  // answered may have stale data. It takes a second poll, which tries all members, or a downloaded snapshot.
+  // One poll may wrongly suggest that the standby's source cluster was restored from a backup, because the member that
+  // answered may have stale data. So believe it only if a second poll, which tries all members, agrees, or if a
+  // downloaded snapshot shows it.
   const bool is_restored = failure.kind == Kind::restored && (has_saved || std::exchange(seems_restored_, true));
   const bool is_retryable = failure.kind == Kind::unreachable || failure.kind == Kind::unknown;
   set_problem(failure.text);

@@ -46,8 +46,8 @@ class LeaderFsm {
  public:
   using WatchEnd = std::variant<Failure, Loss>;
 
-  // `earlier` describes the clients that bypass the standby and write directly to its source cluster, as the standby's
-  // previous leader last reported them to this member.
+  // A standby's leader tracks the clients that still write directly to the source cluster that the standby replicates.
+  // `earlier` holds what the previous leader knew about those clients.
   LeaderFsm(LeaderOptions options, base::Instant now, const status::SourceWriters& earlier);
   LeaderFsm(const LeaderFsm&) = delete;
   LeaderFsm& operator=(const LeaderFsm&) = delete;
@@ -119,7 +119,8 @@ class LeaderFsm {
     // cluster is measured from this time.
     std::optional<base::Instant> observed_from{};
     base::Instant waits_until{};
-    // Whether this pre-promotion check has queried the remaining time of every lease a second time, to detect renewals.
+    // Whether this pre-promotion check has finished querying the remaining time of every lease for the second time. A
+    // lease whose expiry has moved between the two queries was renewed by a client.
     bool has_swept = false;
     bool is_audited = false;
     bool has_ended = false;
@@ -136,8 +137,7 @@ class LeaderFsm {
   // The functions that replicate the source cluster's keys, leases and users into the standby. They are defined in
   // leader_fsm.cpp.
   [[nodiscard]] Action decide(base::Instant now, const kv::Store& store, bool has_room);
-  // Asserts the invariants that must hold for every action that changes the standby's store or the cluster that it
-  // replicates.
+  // Asserts the invariants that must hold before `action` changes the standby's store or the standby's source cluster.
   void check_action(const Action& action, const kv::Store& store) const;
   [[nodiscard]] Action begin_round(base::Instant now, const kv::Store& store);
   [[nodiscard]] Step go_on_with_round(base::Instant now, const kv::Store& store, bool has_room);
@@ -199,8 +199,9 @@ class LeaderFsm {
   kv::Revision watched_from_ = 0;
   std::pair<kv::RecordId, base::Instant> watch_progress_;
   std::optional<std::pair<kv::Revision, base::Instant>> last_sighting_;
-  // The member id of a CORRUPT alarm that the last poll found at the standby's source cluster. Alarms that this standby
-  // has raised there itself to stop writes are ignored.
+  // Set if the standby's source cluster had a CORRUPT alarm when it was last polled. The value is the member id under
+  // which etcd lists the alarm. The CORRUPT alarms with which this standby itself makes the source read-only do not
+  // count.
   std::optional<std::uint64_t> alarm_;
   // Whether the last poll suggested that the cluster which the standby replicates was restored from a backup.
   bool seems_restored_ = false;

@@ -82,8 +82,9 @@ LeaderFsm::Step LeaderFsm::go_on_promoting(base::Instant now, const kv::Store& s
     return change_phase(StandbyPhase::forced, 0, what_may_be_missing(now, store));
   }
   if (state.is_loading) return std::nullopt;
-  // Drop the operator's request to promote the standby if its deadline has passed, for example during a snapshot
-  // download. By then the operator has been told that nothing happened.
+  // Drop the operator's request to promote the standby if it could not start before its deadline, for example during a
+  // snapshot download. The operator's command waits only for a limited time and then reports that nothing has changed,
+  // so the promotion must not start later.
   const bool is_ordered = now < std::exchange(promote_until_, {});
   if (is_ordered && state.phase == StandbyPhase::following) return change_phase(StandbyPhase::holding);
   if (state.phase == StandbyPhase::undoing) {
@@ -111,9 +112,10 @@ LeaderFsm::Step LeaderFsm::end_round(base::Instant now, const kv::Store& store) 
   return step;
 }
 
-// Completes the standby's promotion if nothing stands in its way. `round_` polled the source cluster after this standby
-// had stopped its writes with a CORRUPT alarm, so it holds the source's final state. If two standbys try to take over
-// from the same source, the later one finds the other's alarm in that state and gives up (hazard S110).
+// Completes the standby's promotion if nothing stands in its way. The standby has raised a CORRUPT alarm to make its
+// source cluster read-only, and has then polled the source once more. `round_->view` therefore holds the source's final
+// state. If two standbys try to take over from the same source, the later one sees the other's alarm in that state and
+// gives up (hazard S110).
 LeaderFsm::Step LeaderFsm::end_promotion_round(const kv::Store& store) {
   const SourceView& view = round_->view;
   if (alarm_) attempt_.failure = describe_alarm(*alarm_);

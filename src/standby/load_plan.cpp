@@ -12,8 +12,9 @@
 namespace whitewater::standby {
 namespace {
 
-// A snapshot does not show deletions that were compacted away, so a standby that loads it has to generate them for the
-// keys that it still holds. Their sub-revisions start at this value, which no real revision reaches.
+// A standby that loads a snapshot of its source cluster may still hold keys that the source has deleted. If compaction
+// has removed their tombstones from the snapshot, the standby writes its own tombstones. These get sub-revisions from
+// this value upward, far above any that a real transaction uses.
 constexpr std::uint32_t hidden_sub_first = 1U << 30;
 
 // A 128-bit hash that is kept in place of a key, because keys can be long.
@@ -68,8 +69,8 @@ class LoadPlan {
 
  private:
   struct Key {
-    // The key's newest record in the snapshot that is being loaded. Only records up to the standby's last revision or
-    // the snapshot's compaction revision, whichever is later, are considered.
+    // The key's state in the snapshot that is being loaded, as of the last revision that the standby has. If the
+    // snapshot is compacted beyond that revision, it is the state as of the compaction revision.
     Newest source;
     Newest own;
   };
@@ -115,9 +116,9 @@ class LoadPlan {
     return key.own.is_alive && !key.source.is_alive && !is_loaded;
   }
 
-  // Returns the record id for the first of the tombstones that the standby generates for deletions which its source
-  // cluster has compacted away. The id is as late as possible without being visible to a watch that starts at the
-  // compaction revision.
+  // Returns the record id for the first tombstone that the standby writes itself, for keys whose deletion its source
+  // cluster has compacted away. The tombstones go at the end of the revision just before the compaction revision, where
+  // no watch can see them. If the standby's store is already past that point, they directly follow its last record.
   [[nodiscard]] kv::RecordId first_hidden_id() const {
     const kv::RecordId at = order_.position;
     const kv::RecordId earliest = at.sub >= kv::record_sub_lease
@@ -184,9 +185,9 @@ class LoadPlan {
     });
   }
 
-  // Emits a key's record from the snapshot. Leases, users and roles are emitted as early as possible, because keys
-  // depend on their leases and their access control. But their records must come last within a revision, so they wait
-  // until the store's current revision has all its keys.
+  // Adds a key's record from the snapshot to the commands that load the standby's store. The snapshot's leases, users
+  // and roles should be loaded before the keys that depend on them. But the store accepts them only at the end of a
+  // revision. So they are inserted just before the first record of a new revision.
   void add(kv::LoadedRecord record) {
     if (record.id().main > order_.position.main) add_tables();
     steps_.add(std::move(record));

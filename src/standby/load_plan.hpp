@@ -1,6 +1,7 @@
-// Computes the commands that bring a standby's store to the state of a snapshot of its source. The store may be empty,
-// partly loaded, or so far behind that the source has compacted the missing revisions. The snapshot and the store are
-// both read completely before the first command, so a snapshot with a different history changes nothing.
+// Computes the commands that bring a standby's store to the state of a snapshot of its source cluster. The store may be
+// empty, partly loaded, or so far behind that the source has compacted the missing revisions. The snapshot is compared
+// with the whole store before the first command is produced. If their histories have diverged, the load therefore fails
+// without changing the store.
 //
 // The plan holds 80 bytes of memory for each key, and no values. It does no I/O of its own, and runs on any one thread.
 // It throws base::FatalError if the snapshot cannot be read.
@@ -20,8 +21,8 @@ struct LoadOrder {
   kv::SourceMark mark;
   // Why replication by watch could not continue, so that a new snapshot is needed. It is empty for the first snapshot.
   std::string reason;
-  // The record id up to which the standby's store already has data. It must match the contents of the `own` argument of
-  // plan_load().
+  // The record id up to which the standby's store already has data (kv::Store::position()). Read it at the same moment
+  // as the view of the store that is passed to plan_load().
   kv::RecordId position;
   bool has_begun = false;
   // The secret for signing auth tokens, which is used if loading the snapshot enables auth in the standby. See

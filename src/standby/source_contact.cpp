@@ -11,8 +11,8 @@ namespace whitewater::standby {
 namespace {
 
 constexpr base::Duration survey_interval = base::seconds(1);
-// How long the members' reports on whether they can reach the replicated source cluster stay valid. The next round of
-// reports finishes within this time, even if that cluster does not respond at all.
+// The standby's leader asks every member whether it can reach the standby's source cluster. The answers stay valid for
+// this long. That is enough time to collect the next answers, even if the source does not respond at all.
 constexpr base::Duration survey_lifetime = base::seconds(8);
 
 }  // namespace
@@ -72,8 +72,8 @@ ForceVerdict SourceContact::judge_force(base::Instant now, bool looks, bool is_c
       silent.insert(member.reach->silent.begin(), member.reach->silent.end());
     }
   }
-  // A forced promotion needs evidence that the replicated source cluster has stopped. Silence counts as evidence only
-  // if at least one member had an address of that cluster to try (hazard S190).
+  // A forced promotion needs evidence that the standby's source cluster has stopped. No member has reached the source,
+  // but that is evidence only if at least one member knew an address of the source and tried it (hazard S190).
   const bool is_asked =
       std::ranges::any_of(survey_, [](const MemberReach& member) { return member.reach && member.reach->can_ask; });
   if (!is_asked && !is_confirmed) {

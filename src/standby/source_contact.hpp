@@ -40,16 +40,17 @@ class SourceContact {
   // have recently tried all of that cluster's known addresses, and each member that reported back found only closed
   // ports or a different cluster.
   [[nodiscard]] bool is_gone(base::Instant now) const;
-  // Decides whether the standby may be forced to take over without its source cluster's cooperation. This requires that
-  // no member can reach the source, so the call also schedules an attempt by every member. `looks` is true if this
-  // leader still polls the source itself. `is_confirmed` is true if the operator states that the source is stopped,
-  // which counts only if no member has an address to try.
+  // Decides whether the standby may be forced to take over without its source cluster's cooperation. That requires that
+  // no member can reach the source, so this call also arranges for every member to try to connect to the source.
+  //
+  // `looks` is true if the standby's leader still polls the source itself. `is_confirmed` is true if the operator
+  // states that the source is stopped. That statement matters only if no member knows an address of the source.
   [[nodiscard]] ForceVerdict judge_force(base::Instant now, bool looks, bool is_confirmed = false);
 
  private:
   std::optional<base::Instant> failing_since_;
-  // What each member of the standby found when it last tried to reach the source cluster. It is cleared when that
-  // cluster answers this leader again.
+  // What each member of the standby found when it last tried to reach the source cluster. The standby's leader collects
+  // these results while its own requests to the source fail, and discards them as outdated once a request succeeds.
   Survey survey_;
   base::Instant surveyed_at_;
   base::Instant force_wanted_until_;

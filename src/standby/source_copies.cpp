@@ -6,7 +6,9 @@
 
 namespace whitewater::standby {
 
-// Two hashes are comparable only if both members run the same etcd release and have compacted to the same revision.
+// Compares the revisions and HashKV results of the members of the standby's source cluster, and adds any differences to
+// `audit`. Two members' hashes are comparable only if both run the same etcd release and have compacted to the same
+// revision. Returns false if no difference was found but some hashes could not be compared.
 bool compare_copies(kv::Revision revision, std::span<const SourceCopy> copies, Audit& audit) {
   constexpr const char* step = "Replace the wrong member there, and then start a new standby";
   const auto release_of = [](const SourceCopy& copy) { return copy.version.substr(0, copy.version.rfind('.')); };

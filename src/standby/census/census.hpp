@@ -1,6 +1,7 @@
-// Census tracks the clients that have not moved to a standby yet and still use the source cluster that it replicates.
-// The standby's leader keeps one Census for its whole term, and consults it before the standby takes over from the
-// source, afterwards, and for `status`. It does no I/O.
+// A standby cluster replicates a source cluster, and clients should move to the standby before it takes over. Census
+// tracks the clients that still use the source directly. The standby's leader keeps one Census for its whole term. The
+// leader uses it to decide whether taking over is safe, and to report the remaining clients to the operator. Census
+// does no I/O.
 #pragma once
 
 #include "standby/census/holders.hpp"

@@ -10,15 +10,17 @@
 
 namespace whitewater::standby {
 
-// How long a client that uses the standby's source cluster directly counts as active after it was last seen there. Even
-// an idle kube-apiserver writes every 10 seconds.
+// Before a standby takes over from the cluster that it replicates, it looks for clients that still use that cluster.
+// Such a client counts as active for this long after it was last seen. Even an idle kube-apiserver writes every 10
+// seconds.
 inline constexpr base::Duration quiet_time = base::seconds(15);
 inline constexpr std::size_t example_bytes_max = 120;
 
 struct Finding {
   std::string text;
   std::vector<std::string> examples{};  // Examples that illustrate `text`. They may contain keys.
-  // When this evidence of a client at the standby's source cluster expires, unless that client is seen there again.
+  // The time until which the client that `text` describes counts as still using the standby's source cluster. The time
+  // is extended if the client is seen there again.
   base::Instant until{};
 
   // Adds an example, unless it is a duplicate or there are already three.

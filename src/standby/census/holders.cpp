@@ -25,8 +25,9 @@ base::Duration lease_time(std::int64_t seconds) {
 
 }  // namespace
 
-// Returns the time by which a holder that still uses the standby's source cluster would have renewed the lease there
-// again. Clients renew a lease after a third of its TTL, or at least well before it expires.
+// Returns the time by which the lease's next renewal is expected at the standby's source cluster. If none is seen by
+// then, the client has stopped renewing there. Clients renew a lease after a third of its TTL, or at least well before
+// it expires.
 base::Instant Holders::Lease::held_until() const { return *renewed_at + std::min(ttl, ttl / 2 + base::seconds(60)); }
 
 Holders::Lease* Holders::find(kv::LeaseId id) {
@@ -95,8 +96,9 @@ void Holders::on_times(std::span<const LeaseTime> times) {
     const base::Instant renewed_at = end - lease->ttl;
     const bool has_moved = lease->end && end > *lease->end + lease_time_error && time.remaining_seconds > 0;
     if (has_moved && renewed_at + lease_time_error >= lease->sampled_at) lease->renewed_at = renewed_at;
-    // Keep the earliest expiry seen until a new one exceeds it by more than `lease_time_error`. Frequent renewals each
-    // move the expiry only a little, and would otherwise never be detected.
+    // A renewal is detected when the lease's expiry is later than `lease->end` by more than the measuring error.
+    // Frequent renewals each move the expiry by less than that. So do not advance `lease->end` until a renewal is
+    // detected, which lets the small steps add up.
     lease->end = has_moved ? end : std::min(end, lease->end.value_or(end));
     lease->sampled_at = time.at;
     lease->is_to_be_asked = true;
@@ -120,8 +122,9 @@ void Holders::on_answers(base::Instant now, const ForwardedQuestion& question,
         lease->forwarded_at = std::max(lease->forwarded_at, std::optional(now - *ago));
     }
     if (lease->forwarded_at && *lease->forwarded_at + lease_time_error >= lease->renewed_at) lease->renewed_at.reset();
-    // Compare with the time at which the lease was last queried, not with `now`. With many leases the next query may
-    // come only after held_until(), and a holder that still renews must not seem to have left in the meantime.
+    // The lease counts as renewed directly at the source cluster unless a query there has shown that its next renewal
+    // is overdue. So use the time of the last query, not `now`. With many leases the queries are far apart, and `now`
+    // may pass held_until() although the client still renews.
     lease->is_held = lease->renewed_at && lease->sampled_at < lease->held_until();
   }
 }

@@ -28,9 +28,10 @@ class Holders {
   [[nodiscard]] std::vector<kv::LeaseId> not_sampled_since(base::Instant time) const;
   void on_times(std::span<const LeaseTime> times);
 
-  // Adds to `question` the leases for which the standby's members should report whether they forwarded a renewal. These
-  // are the leases whose remaining time was queried since the last report. After each on_term(), they include the
-  // leases that a client seems to renew directly at the source cluster.
+  // The standby's leader asks the members which lease renewals they have forwarded to the source cluster, in order to
+  // tell those from direct renewals. This function adds the leases to ask about to `question`. A lease is added once
+  // after each query of its remaining time. A lease that seems to be renewed directly is also added once after each
+  // on_term().
   void ask(ForwardedQuestion& question);
   // Records which lease renewals the standby's members have forwarded to the source cluster on behalf of clients. `now`
   // is the time at which `question` was sent to the members.
@@ -43,16 +44,16 @@ class Holders {
     kv::LeaseId id = 0;
     base::Duration ttl{0};
     base::Instant sampled_at{};
-    // When the lease expires at the standby's source cluster, according to the remaining times that this cluster has
-    // reported in its current Raft term.
+    // When the lease expires at the standby's source cluster, computed from the source's LeaseTimeToLive responses. It
+    // is reset when the source's Raft term changes.
     std::optional<base::Instant> end{};
     // When a client last renewed the lease directly at the standby's source cluster. It is cleared if the renewal turns
     // out to have come through a member of the standby.
     std::optional<base::Instant> renewed_at{};
     std::optional<base::Instant> forwarded_at{};
     bool is_to_be_asked = false;
-    // True if the lease's holder still bypasses the standby. That is, the last query of the source cluster showed a
-    // recent renewal, and no member of the standby had forwarded it there.
+    // True if a client still renews this lease directly at the standby's source cluster. That is assumed if the source
+    // shows a recent renewal that did not come through any member of the standby.
     bool is_held = false;
 
     [[nodiscard]] base::Instant held_until() const;

@@ -18,7 +18,8 @@ namespace whitewater::standby {
 class Readers {
  public:
   // Records the metrics that were scraped from the members of the standby's source cluster. `has_own_watch` is true if
-  // the standby's replication watch was open during the scrape, so that one watcher is not a client.
+  // the standby itself had a watch open there during the scrape. That watch is then subtracted from the number of
+  // watchers.
   void on_scrape(base::Instant now, Scrape scrape, bool has_own_watch);
   void add_findings(base::Instant now, Findings& findings) const;
 

@@ -50,9 +50,9 @@ void Writers::begin(base::Instant now, const status::SourceWriters& earlier) {
   }
 }
 
-// Returns a bounded list of the keys and key prefixes that clients write directly at the source cluster, for the
-// standby's next leader. Those that were written repeatedly take priority, and within each group prefixes come before
-// keys.
+// Returns a bounded list of the keys and key prefixes that clients write directly at the source cluster. The list is
+// passed to the other members, so that the standby's next leader can continue from it. Entries that were written
+// repeatedly come first, and within each group prefixes come before keys.
 status::SourceWriters Writers::recall(base::Instant now) const {
   status::SourceWriters all{base::whole_ms(now - began_)};
   if (last_) all.last = {last_->key, base::whole_ms(now - last_->at)};

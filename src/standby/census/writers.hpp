@@ -18,8 +18,9 @@ namespace whitewater::standby {
 
 class Writers {
  public:
-  // How long the standby's leader waits after it sees a new revision of the source cluster, before it asks the members
-  // whether one of them forwarded that write. A member knows the revision only once the source's response has arrived.
+  // The standby's leader asks the members which revisions of the source cluster came from writes that they forwarded
+  // there. It waits this long after seeing a revision before it asks, because a member learns the revision of a
+  // forwarded write only from the source's response.
   static constexpr base::Duration answer_time = base::milliseconds(500);
 
   // Starts tracking the clients that write directly to the standby's source cluster. `earlier` holds the ones that the
@@ -27,14 +28,16 @@ class Writers {
   void begin(base::Instant now, const status::SourceWriters& earlier);
   [[nodiscard]] status::SourceWriters recall(base::Instant now) const;
 
-  // Records a change from the watch. Only the first change of each revision is kept.
+  // Records a key change that the standby has replicated from its source cluster, in order to find out later whether a
+  // client wrote it there directly. Only the first change of each revision is kept.
   void on_change(base::Instant now, const kv::Change& change);
-  // Adds to `question` the revisions up to `upto` that were seen at least `answer_time` ago. By then, a member of the
-  // standby that forwarded the write to the source cluster should know which revision it created.
+  // Adds revisions of the source cluster to `question`, which asks the standby's members whether they forwarded the
+  // writes that created them. It adds only revisions up to `upto` that on_change() recorded at least `answer_time` ago.
+  // By then, a member that forwarded a write should have received the source's response.
   void ask(base::Instant now, kv::Revision upto, ForwardedQuestion& question);
-  // Records which revisions stem from writes that the standby's members forwarded to the source cluster, and attributes
-  // the other revisions to clients that write there directly. `leases` lists the source's leases as of the revision
-  // `upto` that was passed to ask(), or later.
+  // Processes the members' `answers` on which writes they forwarded to the standby's source cluster. Every other
+  // revision in `question` is attributed to a client that writes to the source directly. `leases` lists the source's
+  // leases, and must be at least as recent as the revisions in `question`.
   void on_answers(const kv::Store& store, const std::vector<kv::LeaseId>& leases, const ForwardedQuestion& question,
                   std::span<const ForwardedAnswer> answers);
   void add_findings(base::Instant now, Findings& findings) const;
@@ -46,8 +49,8 @@ class Writers {
     std::string key;
     bool is_delete = false;
   };
-  // The timing of the direct writes to one key or directory. Writes in quick succession count as one burst, called a
-  // visit.
+  // The times at which clients have written one key or key prefix at the source cluster, bypassing the standby. Writes
+  // in quick succession count as one burst, called a visit.
   struct Rhythm {
     base::Instant visit_began;
     base::Instant last;
@@ -67,8 +70,9 @@ class Writers {
   std::deque<Write> unjudged_;
   // The last write that a client sent directly to the source cluster, bypassing the standby.
   std::optional<Write> last_;
-  // The timing of writes by key, and by directory (a key's prefix up to its last slash). The two maps are separate so
-  // that a flood of new keys does not evict the directories.
+  // `keys_` records when clients last wrote each key directly at the source cluster. `directories_` does the same for
+  // each key prefix up to the last slash. Both have a size limit, and they are separate so that a flood of new keys
+  // cannot push out the prefixes.
   Rhythms keys_;
   Rhythms directories_;
 };

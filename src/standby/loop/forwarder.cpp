@@ -88,7 +88,8 @@ Forwarder::Refusal Forwarder::withholds_keys() const {
       "etcdserver: the source asks for a login, and this standby lacks its users; see `whitewater standby status`"};
 }
 
-// A standby that has not finished its first load does not count as stale, because it is reported as loading instead.
+// Returns true if this cluster cannot keep its copy of the source cluster's data up to date. It returns false while the
+// very first snapshot of the source is still being loaded, because the status reports that as loading instead.
 bool Forwarder::is_stale() const {
   if (is_restored()) return true;
   if (!state().was_whole) return false;
@@ -124,9 +125,9 @@ net::Awaitable<Forwarder::FromSource<kv::CommandResponse>> Forwarder::forward(co
   if (call == ClientCall::write && forwarding_count_ >= forwarding_max)
     co_return api::to_status(api::Error::too_many_requests);
   const base::Instant give_up = net::now() + context_.request_timeout;
-  // Forwarding a write needs memory for copies of it. Waiting for the shared budget could block forever, because the
-  // waiting requests themselves may fill it. So wait only until other forwarded writes leave room, and then charge the
-  // copies to the budget to hold new requests back.
+  // Forwarding a write makes copies of it. Do not wait for room in the memory budget for requests, because the waiting
+  // requests themselves may fill it and would wait forever. Instead, limit all copies together to half of the budget's
+  // size. They are still charged to the budget, which holds new requests back.
   const std::size_t bytes = call == ClientCall::write ? memory_to_forward(*command) : 0;
   while (bytes > 0 && forwarding_bytes_ > 0 && forwarding_bytes_ + bytes > context_.bodies.bytes_max() / 2) {
     if (net::now() >= give_up) co_return api::to_status(api::Error::too_many_requests);
@@ -192,9 +193,10 @@ net::Awaitable<Forwarder::Written> Forwarder::finish(const kv::Command* command,
   co_return response;
 }
 
-// Applies to the standby a lease grant, revocation or compaction that this member has forwarded to the source cluster,
-// because the replication watch does not carry these. A failure is ignored, because the standby's leader also polls the
-// source for such changes, periodically and before it takes over.
+// The standby replicates its source cluster through a watch, which shows no lease grants, lease revocations or
+// compactions. So after forwarding such a `command` to the source, this function applies it to the standby too. A
+// failure is ignored, because the standby's leader also polls the source for such changes, periodically and before it
+// takes over.
 net::Awaitable<void> Forwarder::copy_effect(const kv::Command* command, const kv::CommandResponse* response) {
   kv::MirrorTables leases{kv::MirrorTables::Cause::client};
   std::optional<kv::StandbyStep> step;

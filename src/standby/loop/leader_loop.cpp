@@ -12,8 +12,9 @@
 namespace whitewater::standby {
 namespace {
 
-// While the replication watch delivers no events, the leader checks this often whether the log entries that it proposed
-// for earlier events have been applied, and whether the connection is still usable.
+// How long the standby's leader waits for an event on the watch through which it replicates the source cluster. If none
+// arrives, the leader checks that its earlier proposals have been applied and that the connection is still usable, and
+// then waits again.
 constexpr base::Duration watch_look_interval = base::milliseconds(100);
 constexpr base::Duration inquiry_look_interval = base::milliseconds(100);
 constexpr std::size_t proposals_per_turn = 256;

@@ -158,9 +158,9 @@ net::Awaitable<bool> Member::until_no_standby() {
   co_return true;
 }
 
-// Saves the parts of the standby leader's status that this member needs if it becomes the next leader. `leader.writers`
-// is moved out of the status, because it contains the names of keys that clients have written, which no status report
-// may show.
+// Saves what this member needs from the leader's status report in case it becomes the standby's next leader. It also
+// removes `writers` from `leader`, because that field contains key names, which must not appear in the status that
+// operators see.
 void Member::take_memory(status::StandbyLeader& leader) {
   forwarder_.set_source_alarm(leader.has_source_alarm);
   if (leader.writers) writers_.emplace(net::now(), *std::exchange(leader.writers, {}));
@@ -242,8 +242,9 @@ net::Awaitable<Member::Json> Member::handle_admin_request(status::StandbyOrder o
       co_return std::move(*refused);
     order = {};
   }
-  // A standby requires client certificates as long as --source-cert-file is set, even if its own listeners do not.
-  // Refuse the promotion in that case, because removing the option afterwards would open the cluster to any client.
+  // If the source cluster requires client certificates, the standby requires them too, but only while the source is
+  // configured. The operator removes that configuration after a promotion. So refuse the promotion if this member's own
+  // listeners would then accept clients without a certificate, unless the operator has allowed that.
   const status::StandbyReport before = report();
   const bool would_open = before.lacks_certificates && !before.is_open;
   if (would_open &&

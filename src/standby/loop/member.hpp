@@ -1,9 +1,10 @@
-// The class Member runs the tasks of this process in a standby, a cluster that replicates a source cluster until it
-// takes over. It forwards clients' requests to the source and responds to the operator. On the Raft leader it also
-// replicates the source's data, and after the takeover it keeps the source from accepting writes.
+// A standby is a cluster that replicates another cluster, its source, until the standby takes over. The class Member
+// runs the tasks that one member of a standby has. Every member forwards clients' requests to the source and responds
+// to the operator. The Raft leader also replicates the source's data, and keeps the source read-only after the
+// takeover.
 //
-// It is idle in a cluster that is not a standby and has no source. The server creates it once the replica exists, and
-// it runs on the replica's thread.
+// A Member is idle in a cluster that is not a standby and has no source. The server creates the Member once the replica
+// exists, and runs it on the replica's thread.
 #pragma once
 
 #include <memory>
@@ -47,9 +48,9 @@ class Member {
     const kv::Store& store = context_.store();
     return store.standby().is_standby() || (has_source() && store.is_blank());
   }
-  // Returns whether this cluster is configured to replicate a source cluster, but was restored from a backup. A backup
-  // does not record whether it was taken from a standby. So this may be a copy of a standby whose source has accepted
-  // more writes since (hazard S127).
+  // Returns whether this cluster is configured to replicate a source cluster, but was restored from a backup. The
+  // backup may have been taken from a standby, since backups do not record that, and the source may still be accepting
+  // writes. This cluster must then refuse writes, or the two clusters would diverge (hazard S127).
   [[nodiscard]] bool is_restored() const {
     return context_.is_rebuilt && has_source() && context_.store().standby().phase == kv::StandbyPhase::none &&
            !context_.store().is_blank();

@@ -5,8 +5,9 @@
 namespace whitewater::standby {
 namespace {
 
-// The limits on the number and the total size of proposals in flight. Both are lower than what a replica accepts with
-// the smallest memory setting, so that it does not reject these proposals as too many requests.
+// The limits on the number and the total size of the Raft proposals that a standby's leader has in flight. The replica
+// has its own limits, beyond which it rejects proposals as "too many requests". These values stay below those limits
+// even with the smallest memory setting.
 constexpr std::size_t proposals_under_way_max = 2048;
 constexpr std::size_t proposal_bytes_under_way_max = 2UL << 20;
 // The number of bytes by which the log command for a replicated write may exceed the client's original request to the

@@ -1,5 +1,6 @@
-// Proposer appends a leader's commands to the log in order, with several in flight. A command is appended by the leader
-// of the given term or not at all. A Proposer is not used further after a failure. It runs on the replica's thread.
+// Proposer appends the commands of a standby's leader to the Raft log in order, with several in flight. A command is
+// appended only if this member still leads in the term that was passed to the constructor. After any call has failed,
+// discard the Proposer. It runs on the replica's thread.
 #pragma once
 
 #include <deque>

@@ -76,8 +76,8 @@ class Connection {
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response,
                                    base::Instant deadline);
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response);
-  // Reads a range from the standby's source cluster, wrapped in a transaction. The standby detects clients of that
-  // cluster by its Range request counter, so its own reads must not increase the counter. It falls back to a plain
+  // Reads a range from the standby's source cluster. The standby detects clients of the source by the source's metric
+  // of Range requests. So it sends its own reads as Txn requests, which that metric does not count. It falls back to a
   // Range request if necessary, because older etcd releases refuse all transactions while they are over their quota.
   net::Awaitable<Answer<void>> range(const etcdserverpb::RangeRequest* request, etcdserverpb::RangeResponse* response,
                                      base::Instant deadline);

@@ -97,7 +97,9 @@ net::Awaitable<Connected> Link::connect_to(SourceAddress address) {
   Connected connected = co_await dial(std::move(address));
   if (!connected) co_return connected;
   Connection* connection = connected->get();
-  // The caller's own request has not been sent yet, so a failure with an unknown outcome is reported as `unreachable`.
+  // This function only logs in and checks which cluster it has reached. Even if the outcome of one of these steps is
+  // unknown, the request that needs the connection has not been sent. So report such a failure as `unreachable`, which
+  // means that a retry is safe.
   const auto before_request = [&](Failure failure) {
     if (failure.kind != Kind::unknown) return failure;
     failure.kind = Kind::unreachable;
@@ -109,8 +111,8 @@ net::Awaitable<Connected> Link::connect_to(SourceAddress address) {
   pb::StatusResponse status;
   const auto sighting = co_await connection->sight(&status, connection->soon());
   if (!sighting && says(sighting.error().status, api::Error::no_leader)) {
-    // "No leader" is also what this standby answers if the endpoint mistakenly points at the standby itself. Detect
-    // that by comparing the cluster id in the Status response with this cluster's own.
+    // The operator may have configured this cluster's own address as the source to replicate. The read then fails with
+    // "no leader" too. Detect that mistake by comparing the cluster id in the Status response with this cluster's own.
     (void)co_await connection->ask_status(&status, connection->soon());
     if (status.header().cluster_id() == expected.own_cluster.value) co_return own_cluster_as_source();
   }

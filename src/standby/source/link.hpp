@@ -24,7 +24,8 @@ struct LinkContext {
   // The thread that parses long responses and reads the certificate and password files. It reads the files on every
   // use, so that renewed ones take effect.
   std::shared_ptr<net::WorkerThread> worker = std::make_shared<net::WorkerThread>("standby-link");
-  // The client URLs of all members of the source, from the last member list that a leader of the standby fetched.
+  // The client URLs of all members of the source cluster that this standby cluster replicates. They come from the last
+  // MemberList response that the standby's leader received.
   std::shared_ptr<std::vector<std::string>> advertised = std::make_shared<std::vector<std::string>>();
 };
 
@@ -72,8 +73,9 @@ class Link {
   [[nodiscard]] bool reads_by_range() const { return connection_ && connection_->reads_by_range(); }
   [[nodiscard]] const LinkContext& context() const { return context_; }
 
-  // Resolves an endpoint to its addresses. This function and the next four are the steps of connect(). They are public
-  // for callers that must reach one particular address, without connect()'s check of the cluster's id and revision.
+  // Resolves an endpoint to its addresses. connect() uses resolve(), tls_for(), dial(), authenticate() and log_in(),
+  // and then verifies that it has reached the expected cluster. These steps are public for callers that must reach one
+  // particular address without that verification.
   net::Awaitable<Answer<std::vector<SourceAddress>>> resolve(options::SourceEndpoint endpoint) const;
   // Returns the TLS context for `endpoint`, or null if the endpoint does not use TLS.
   net::Awaitable<Answer<net::SharedContext>> tls_for(options::SourceEndpoint endpoint, bool offers_http2) const;

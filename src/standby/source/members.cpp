@@ -264,8 +264,9 @@ net::Awaitable<Reach> probe_source(const LinkContext* context) {
   Link link(*context);
   Reach reach{.knows_members = !context->advertised->empty(), .can_ask = !context->source.endpoints.empty()};
   Round round(link, std::bind_front(probe_address, &link, &reach));
-  // A response from an address in the source cluster's member list proves that the cluster is running. A timeout there
-  // is ignored, because the address may be in a network that the standby can never reach.
+  // Besides the configured endpoints, probe the addresses that the source cluster's members advertise, and collect
+  // those results in `beyond`. A response from such an address proves that the source is running. A timeout is ignored,
+  // because the address may be in a network that the standby can never reach.
   Reach beyond;
   Round of_advertised(link, std::bind_front(probe_address, &link, &beyond));
   net::TaskGroup tasks(context->tasks.executor());

@@ -57,11 +57,12 @@ net::Awaitable<Answer<void>> add_alarms(Connection* connection, const pb::Status
 }
 
 // Adds the source cluster's compaction revision to `view` if it is beyond the standby's (`own`). etcd reveals that
-// revision only by refusing a watch that starts before it. An accepted watch would make etcd read its whole history, so
-// the watch is opened only after a read at `own` has failed as compacted.
+// revision only when it refuses a watch that starts before it. If etcd accepted the watch instead, it would read its
+// whole history. So first read at `own`: only if that fails as compacted is the watch certain to be refused.
 net::Awaitable<Answer<void>> add_compaction(Connection* connection, kv::Revision own, SourceView* view) {
-  // A standby that was forced to take over has made its own writes, so it may have compacted beyond the last revision
-  // of the cluster that it used to replicate.
+  // If `own` is beyond the source cluster's current revision, the source cannot have compacted further, and a read at
+  // `own` would fail. This can happen after a forced promotion, once the former standby has made and compacted its own
+  // writes.
   if (own > view->sighting.revision) co_return Answer<void>();
   pb::RangeRequest range;
   range.set_key(std::string(1, '\0'));
@@ -178,8 +179,9 @@ net::Awaitable<Answer<bool>> refuses_writes(Connection* connection) {
   co_return !written;
 }
 
-// Checks whether the source cluster still has the CORRUPT alarm with which the standby blocks its writes. The check
-// uses the Status method, which reports alarms without adding an entry to the source's log as the Alarm method would.
+// A standby that takes over from its source cluster makes the source read-only by raising a CORRUPT alarm there. This
+// function checks whether the source still has that alarm. It uses the Status method, because the Alarm method would
+// add an entry to the source's log.
 net::Awaitable<Answer<FenceView>> fence_view_of(Link* link, action::LookAtFence look, Connection* connection) {
   pb::StatusResponse status;
   const auto sighting = co_await judged_sight(link, connection, &status);
@@ -194,8 +196,9 @@ net::Awaitable<Answer<FenceView>> fence_view_of(Link* link, action::LookAtFence 
     if (!refuses) co_return refuses.error();
     view.is_fenced = *refuses;
   }
-  // If the source cluster accepts writes again, return without listing its leases. A long list would delay the CORRUPT
-  // alarm that the standby must raise again to stop those writes.
+  // The standby keeps its former source cluster read-only with a CORRUPT alarm. If that alarm is missing, return at
+  // once, so that the standby can raise it again. Listing the leases first could take long, and the source accepts
+  // writes in the meantime.
   if (!view.is_fenced || !look.lists_leases) co_return view;
   SourceView listed;
   if (auto added = co_await add_leases(link, connection, &listed); !added) co_return added.error();

@@ -66,8 +66,9 @@ void fill(const kv::TxnRequest& from, pb::TxnRequest& to) {
   for (const kv::RequestOp& operation : from.failure) fill(operation, *to.add_failure());
 }
 
-// The `physical` flag is not forwarded to the source cluster. The client is connected to a member of the standby, so
-// that member honors the flag by waiting until the compacted revisions are removed from its own store.
+// Builds the compaction request that a standby cluster forwards to the source cluster that it replicates. The
+// `physical` flag is left out. The standby's member that received the request honors that flag itself, by waiting until
+// the compacted revisions are removed from its own store.
 void fill(const kv::CompactionRequest& from, pb::CompactionRequest& to) { to.set_revision(from.revision); }
 
 void fill(const kv::GrantLease& from, pb::LeaseGrantRequest& to) {
