@@ -42,8 +42,8 @@ bool needs_cluster(const api::Method& method, const api::Request& request) {
   return !method.name.starts_with("/etcdserverpb.Maintenance/") && !method.name.starts_with("/grpc.");
 }
 
-// Returns a predicate that is true for a caller on one of the connections in `origins`, provided that its client library reopens
-// a stream after the server has closed it. The streams of other libraries must stay open, because those clients would lose them.
+// Returns a predicate that selects the callers on the connections in `origins` whose client library reopens a stream
+// after the server has closed it. The streams of other libraries must stay open, because those clients would lose them.
 Diversion::IsChosen callers_at(std::set<const net::Origin*> origins) {
   return [origins = std::move(origins)](const Caller& caller) {
     return caller.repeats_calls && origins.contains(caller.origin.get());

@@ -8,7 +8,8 @@ namespace {
 
 using Kind = net::ConnectionOrder::Kind;
 
-// The retry backoff of etcd's Go client. With one endpoint it waits this long before each retry, and gives up after 100 attempts.
+// The retry backoff of etcd's Go client. With one endpoint, the client waits this long before each retry, and gives up
+// after 100 attempts.
 constexpr base::Duration client_pause = base::milliseconds(25);
 // A retry keeps the deadline of the original call, so it arrives with less time left. A request counts as a retry of an
 // identical refused request only if its timeout is shorter by at least this much.

@@ -242,9 +242,10 @@ net::Awaitable<Member::Json> Member::handle_admin_request(status::StandbyOrder o
       co_return std::move(*refused);
     order = {};
   }
-  // If the source cluster requires client certificates, the standby requires them too, but only while the source is
-  // configured. The operator removes that configuration after a promotion. So refuse the promotion if this member's own
-  // listeners would then accept clients without a certificate, unless the operator has allowed that.
+  // A standby that presents a client certificate to its source cluster (--source-cert-file) requires one from its own
+  // clients too. That protection ends when the operator removes the source's options after a promotion. So refuse the
+  // promotion if this member's listeners would then accept clients without a certificate, unless the operator has
+  // allowed that.
   const status::StandbyReport before = report();
   const bool would_open = before.lacks_certificates && !before.is_open;
   if (would_open &&
