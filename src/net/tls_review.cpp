@@ -43,8 +43,9 @@ std::size_t TlsReview::step(const SharedContext& in_force) {
       if (open.on_withdrawn) open.on_withdrawn();
     }
   }
-  // Drop an old context only when nobody else holds it. Another holder may be in a handshake, and would add its
-  // connection to the context's list later.
+  // Each TLS context has a list of its open connections. Forget a context that a certificate reload has replaced only
+  // when that list is empty and nobody else holds the context. Another holder may be in a handshake, and would add a
+  // connection to the list later.
   std::erase_if(earlier_, [](const SharedContext& one) { return one.use_count() == 1 && connections_of(one).empty(); });
   return found;
 }

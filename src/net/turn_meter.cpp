@@ -11,8 +11,9 @@ namespace {
 
 constexpr base::Duration meter_interval = base::milliseconds(10);
 constexpr base::Duration idle_interval = base::milliseconds(100);
-// If the thread has used at least this much CPU time since the last measurement, TurnMeter measures again after the
-// very next event loop iteration instead of sleeping. That keeps consecutive long iterations from being counted as one.
+// TurnMeter normally sleeps between two readings of the thread's CPU clock. Several long event loop iterations could
+// run during one sleep, and would look like a single one. So once it measures at least this much CPU time, it reads the
+// clock again after the very next iteration.
 constexpr base::Duration busy_time_min = base::milliseconds(1);
 
 }  // namespace
@@ -25,7 +26,8 @@ base::Duration thread_cpu_time() {
 }
 
 Awaitable<void> TurnMeter::run() {
-  // Skip the current event loop iteration, because it still contains the start-up work of the meter's owner.
+  // Start measuring only in the next event loop iteration. The current one includes the server's start-up work, which
+  // should not count.
   co_await asio::post(use_awaitable);
   base::Duration before = thread_cpu_time();
   base::Instant busy_at = now();
@@ -41,9 +43,9 @@ Awaitable<void> TurnMeter::run() {
     turn = thread_cpu_time() - before;
     const base::Instant ended = now();
     if (turn >= busy_time_min && 2 * turn >= ended - began) busy_at = ended;
-    // After the long sleep of an idle thread, `turn` may be the sum of many short event loop iterations. A long
-    // iteration that was running when the timer expired would have delayed this wake-up, so the delay is used to cap
-    // `turn`.
+    // `turn` is the CPU time used since the last measurement. An idle thread is measured rarely, so `turn` may add up
+    // many short event loop iterations. A really long iteration would also have made this timer fire late, so for an
+    // idle thread `turn` counts only as far as the timer's `delay` confirms it.
     const base::Duration delay = std::max(ended - began - pause, base::Duration(0));
     longest_ = std::max(longest_, is_idle ? std::min(turn, meter_interval + delay) : turn);
   }
