@@ -127,8 +127,9 @@ void check_dns_name(const Options& options, std::vector<std::string>& errors) {
     errors.push_back("peers_dns_name: \"" + options.peers_dns_name +
                      "\" is not one DNS name, as HOST or HOST:PORT. Addresses and lists belong in --peers");
   }
-  // With dns-name discovery, no name or ordinal identifies an initial member. Only the expected member count prevents
-  // new members from bootstrapping several clusters.
+  // With dns-name discovery, a new member sees only a list of addresses, and cannot tell whether it is meant to
+  // bootstrap alone. So reject bootstrap_single and require a bootstrap_expect of at least 2. Otherwise the new members
+  // could bootstrap several clusters.
   if (options.bootstrap_single) {
     errors.emplace_back(
         "bootstrap_single: with peers_dns_name every new member could found a cluster of its own. "
@@ -238,9 +239,9 @@ void check_times(const LoadedOptions& loaded, std::vector<std::string>& errors) 
   }
 }
 
-// Adjusts the timeouts and intervals that were not set to fit those that were. The election timeout keeps its default
-// whenever that fits, because lease reads need the same value on all members, including members that run an earlier
-// version.
+// Derives the timeouts and intervals that the operator has not set from the ones that the operator has set. The
+// election timeout keeps its default whenever possible, because lease reads need the same value on all members,
+// including members that run an earlier version.
 void derive_times(LoadedOptions& loaded) {
   constexpr std::uint64_t heartbeats_per_election = 10;
   constexpr std::uint64_t election_timeout_ms_max = 60'000;
@@ -273,8 +274,8 @@ void derive_times(LoadedOptions& loaded) {
   }
   derive("request_timeout_ms", options.request_timeout_ms,
          std::max(options.request_timeout_ms, request_work_ms + 2 * election));
-  // A leader may be silent for a whole election timeout, so a disk or member that is silent for less time must not
-  // count as failed.
+  // The election timeout states how long a pause the operator considers normal. So raise the defaults for declaring a
+  // disk stalled and for replacing an unreachable member, so that neither is shorter than that timeout.
   derive("disk_stall_ms", options.disk_stall_ms, std::max(options.disk_stall_ms, election));
   derive("replace_after_ms", options.replace_after_ms, std::max(options.replace_after_ms, 2 * election));
 }

@@ -18,8 +18,9 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   MemoryBudget budget;
   budget.recent_changes_bytes = part(64, 32 * mib);
   budget.watch_response_bytes = std::min(memory / 32 * 3, 64 * mib);
-  // Requests and responses may borrow only half of the spare memory, and connections seven eighths. The former need the
-  // larger safety margin, because they arrive in bursts and take extra memory while they are copied.
+  // Beyond its guaranteed bytes, each kind of client memory may use `pool_eighths` eighths of a shared pool. Requests
+  // and responses get less of the pool than connections do, because they arrive in bursts and need extra memory while
+  // they are copied.
   budget.bodies = {.guaranteed_bytes = part(32, 256 * mib), .pool_eighths = 4, .bytes_max = 1024 * mib};
   budget.answers = {.guaranteed_bytes = memory / 16, .pool_eighths = 4};
   budget.connections = {.guaranteed_bytes = memory / 16, .pool_eighths = 7};
@@ -34,8 +35,9 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   budget.overlay_bytes = part(64, 64 * mib);
   budget.write_buffer_bytes = part(128, 8 * mib);
   budget.write_buffers = 6;
-  // From 1 GiB on, an eighth of the memory is set aside for the overhead of the process and the allocator. That is more
-  // than they need, so up to half of it goes to the store's cache.
+  // A member with at least 1 GiB gives a sixteenth of its memory (at most 4 GiB) to the store's cache as `spare_bytes`.
+  // That amount is deducted from the reserve for process and allocator overhead, which would otherwise be needlessly
+  // large.
   const bool is_large = memory >= 1024 * mib;
   const std::uint64_t spare_bytes = is_large ? part(16, 4096 * mib) : 0;
   const std::uint64_t cache_bytes = part(32, 8 * mib) + spare_bytes;

@@ -1,6 +1,6 @@
-// Divides a member's memory into shares for the clients, the log, the store and the key index. The shares, a pool from
-// which the clients' shares can borrow, and a reserve for the process add up to the total. The functions do no I/O and
-// may run on any thread.
+// Divides a member's memory into budgets for the clients, the log, the store and the key index. There is also a reserve
+// for the process itself, and a shared pool that client requests, responses and connections use when they exceed their
+// own budgets. The functions do no I/O and may run on any thread.
 #pragma once
 
 #include <algorithm>
@@ -55,21 +55,24 @@ struct MemoryBudget {
 // log or write buffers. A value of 0 means that the amount is unknown, and is treated as plenty.
 [[nodiscard]] MemoryBudget share_memory(std::uint64_t memory_bytes);
 
-// The current split of memory between the key index and the pool from which clients borrow.
+// The current split of memory between the store's key index and the shared pool for client requests, responses and
+// connections.
 struct MemoryDivision {
   std::size_t pool_bytes = 0;
   std::size_t index_bytes_max = 0;
-  // The memory that stays available for clients to borrow, however much the store's key index grows.
+  // The size below which the shared memory pool for clients (`pool_bytes`) does not shrink when the store's key index
+  // grows.
   std::size_t kept_pool_bytes = 0;
 };
-// Returns how large the clients' pool must be so that connections that hold `held_bytes` still have room to spare.
+// Client connections that exceed their own memory budget take the rest from a shared pool. Returns the pool size at
+// which connections can hold `held_bytes` plus 25 % of headroom.
 [[nodiscard]] std::size_t pool_for_connections(const MemoryBudget& budget, std::size_t held_bytes);
-// Recomputes the split of memory between the store's key index and the pool from which clients borrow. Clients may
-// borrow memory that the index does not use yet, and normally lose it as the index grows.
+// Recomputes how memory is split between the store's key index and the shared pool for client requests, responses and
+// connections. The pool gets memory that the index does not use yet, and normally shrinks as the index grows.
 //
-// The exception is `modest_connections_bytes`, the total of the connections that each use little. They keep their
-// memory, and the index's limit is lowered instead. They can keep only memory that the index was not using, so they
-// alone never push it to its limit.
+// The pool does not shrink below what small connections already hold (`modest_connections_bytes`). The index's limit is
+// lowered instead. Those connections keep only memory that the index was not using, so the index reaches that limit
+// only by growing.
 [[nodiscard]] MemoryDivision divide_memory(const MemoryBudget& budget, const MemoryDivision& before,
                                            std::size_t index_used_bytes, std::size_t modest_connections_bytes);
 
@@ -84,11 +87,11 @@ struct MemoryDivision {
 // store's threads and the kernel need the rest. It is 0 with two cores or fewer.
 [[nodiscard]] std::uint64_t default_network_threads(std::uint64_t cores, std::uint64_t memory_bytes);
 
-// The largest max_request_bytes that every member has enough memory for, and that fits into a log entry in every
-// version.
+// The highest value of the option max_request_bytes that is accepted without checking the member's memory. A request of
+// this size fits even into the smallest supported memory, and into a log entry of every Whitewater version.
 inline constexpr std::uint64_t ordinary_request_bytes_max = (2UL << 20) - (64UL << 10);
-// The memory that a member needs per byte of max_request_bytes, if that option exceeds ordinary_request_bytes_max. With
-// this factor, the share for pending writes holds one and a half requests of the maximum size.
+// If the option max_request_bytes exceeds ordinary_request_bytes_max, a member needs this many times as much memory.
+// Writes that wait to commit get 1/32 of the memory, which then holds 48/32 = 1.5 requests of the maximum size.
 inline constexpr std::uint64_t memory_bytes_per_request_byte = 48;
 
 }  // namespace whitewater::options
