@@ -9,9 +9,9 @@
 namespace whitewater::repair {
 namespace {
 
-// A store keeps digests of its applied state for each recent log index, and for every `lasting_step`-th index further
-// back. Members compare only within `recent_entries` and `lasting_entries` of the newest index. That is less than the
-// store keeps, because a member goes on applying entries before it is asked for a digest.
+// Members compare digests of the entries that their stores have applied. They may compare at any of the last
+// `recent_entries` indexes, and at every `lasting_step`-th of the last `lasting_entries`. A store keeps more digests
+// than that, so that a chosen digest still exists when the request for it arrives.
 constexpr std::uint64_t lasting_step = kv::AppliedDigests::lasting_step;
 constexpr std::uint64_t recent_entries = 1024;
 constexpr std::uint64_t lasting_entries = 512UL << 10;
@@ -179,9 +179,9 @@ bool ComparisonFsm::begin_range(base::Instant now, const Surveys& surveys) {
       surveys.of, [&](const auto& item) { return item.first != self_ && is_comparable(item.second); });
   const bool is_alone = own.configuration.members().size() == 1;
   if (!hurried_in_round_) hurried_in_round_ = surveys.round;
-  // A comparison that was requested explicitly may finish unconfirmed if there is no other member to compare with. It
-  // first waits for two more rounds of status polling, because the round in progress at its start may have missed a
-  // member that is available now.
+  // An explicitly requested comparison of the whole store gives up if no other member is available to compare with.
+  // Before that, it waits until the members' status has been polled twice more. The first of those polls may have begun
+  // before the request, and so may be out of date.
   const bool may_end_alone = pass_.is_hurried() && surveys.round >= *hurried_in_round_ + 2;
   if (!has_partner && !is_alone && !may_end_alone) return false;
   if (!pass_.is_running()) {
@@ -262,8 +262,8 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
     differences_.at(kind).opponents = std::move(opponents);
     differences_.at(kind).sentence = sentence;
   } else if (differences_.try_emplace(kind, Difference{trial.subject, std::move(opponents), sentence, now}).second) {
-    // The digests of applied entries differ, so also compare all stored records. A member loses those digests when it
-    // restarts, but it can always hash its records and so help to form a majority.
+    // The members disagree about the digest of their applied entries, and no majority has decided. A restarted member
+    // has lost those digests and cannot break the tie. So also compare all stored records, which every member can hash.
     if (std::holds_alternative<AppliedSubject>(trial.subject) && !pass_.is_hurried()) hurry(now, surveys.own());
   }
   return std::nullopt;

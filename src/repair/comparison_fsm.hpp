@@ -47,21 +47,20 @@ class ComparisonFsm {
   void set_pace(PaceOptions pace) { pass_.set_options(pace); }
   [[nodiscard]] Action next(base::Instant now, const Surveys& surveys);
   void on_answer(base::Instant now, MaybeAnswer answer);
-  // Schedules a comparison with all members of the records or applied entries that `subject` selects. Call it when
-  // another member's hash of them differs from this member's.
+  // Call this when another member's hash of `subject`, a range of records or applied entries, differs from this
+  // member's. It schedules a check that asks all members for their hashes, to find out whose store is wrong.
   void suspect(const Subject& subject) { suspicion_ = subject; }
   // Starts to compare all records of the store with other members, from the beginning and without a rate limit.
   void hurry(base::Instant now, const Survey& own);
   // Starts to compare all records of the store with other members, without a rate limit. It does nothing if such a
   // comparison is running or has recently finished, or if a hash mismatch is still unresolved.
   void want_proof(base::Instant now, const Survey& own);
-  // Reports that a majority of the members was restored from older disks, so this member may be the only one with the
-  // correct data. Until a comparison of the whole store finds no mismatch, being outvoted by a majority is only
-  // reported, and does not cause this member's store to be replaced.
+  // Reports that most members were restarted from older copies of their disks, so this member may be the only one with
+  // the correct data. Normally a store that differs from the majority's is replaced. After this call, such a difference
+  // is only reported, until the whole store has been compared without a mismatch.
   void doubt_majority(base::Instant now, const Survey& own);
   // Sets whether any member's log has diverged from this member's committed history. If so, the majority may be wrong.
-  // Being outvoted in a comparison of stores is then only reported, and does not cause this member's store to be
-  // replaced.
+  // A difference between this member's store and the majority's is then only reported, and the store is not replaced.
   void set_has_forks(bool has_forks) { has_forks_ = has_forks; }
   // Discards all comparison results. Call it when the store is damaged or replaced.
   void forget_store();
@@ -115,8 +114,8 @@ class ComparisonFsm {
   std::optional<Trial> trial_;
   std::size_t turn_ = 0;  // A counter that rotates which member is asked first, to spread the requests.
   std::optional<Subject> suspicion_;
-  // The hash mismatches with other members that no majority has settled. There is at most one for a range of records
-  // and one for a range of applied entries, keyed by the variant's index in Subject.
+  // The open disagreements between this member's store hashes and other members', for which it is not yet known who is
+  // right. The key is Subject::index(), so there is at most one about stored records and one about applied entries.
   std::map<std::size_t, Difference> differences_;
   std::vector<Subject> retries_;
   base::Instant next_look_;

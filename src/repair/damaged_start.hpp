@@ -21,8 +21,8 @@ struct DamagedStore {
   std::uint64_t size_bytes = 0;
 };
 
-// Returns a DamagedStore whose state is `differs` if the store differs from the majority's, `holed` if a part of it is
-// readable, and otherwise `none`. `remains` is the readable part, and may be null.
+// Builds a DamagedStore and chooses its `state`. Pass true for `differs` if the store is known to differ from the
+// majority's. `remains` is the part of the store that is still readable, or null if there is none.
 [[nodiscard]] DamagedStore damaged_store(std::string sentence, std::shared_ptr<const kv::Remains> remains, bool differs,
                                          std::uint64_t size_bytes);
 
@@ -36,8 +36,9 @@ enum class Fit : std::uint8_t {
 // Returns the newest entry that this member has acknowledged according to its stored record of acknowledgements. The
 // index is zero if there is none.
 [[nodiscard]] EntryId own_note(NodeId self, const std::vector<core::Acknowledged>& acknowledged);
-// Returns the newest entry of the log that is known to be committed. A member whose store is damaged cannot apply
-// entries, so it would have to keep the whole unapplied log in memory. It starts its replica after this entry instead.
+// Returns the index of the newest log entry that is known to be committed. A member with a damaged store tells its Raft
+// core at startup that everything up to this index is applied. The core keeps all unapplied entries in memory, and
+// would otherwise have to load the whole log.
 [[nodiscard]] Index committed_at_start(const log::RecoveredLog& log, Index stored, EntryId noted);
 
 }  // namespace whitewater::repair

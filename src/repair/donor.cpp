@@ -8,8 +8,9 @@ namespace whitewater::repair {
 namespace {
 
 constexpr base::Duration view_idle_max = base::seconds(60);
-// The maximum number of bytes to read for one hash. The requester chooses a small range. The same range can be much
-// larger on this member only if a compaction has not erased its records here yet.
+// The most bytes that this member reads to hash one range of store records for a comparison with another member. Such
+// ranges are normally small. They can be much larger here than on the other member if this store has not yet erased its
+// compacted records.
 constexpr std::size_t hashed_bytes_max = 256UL << 20;
 constexpr std::size_t doubts_max = 256UL << 10;
 
@@ -27,9 +28,9 @@ void StoreRead::run() {
   }
 }
 
-// Hashes a range of records, so that the result does not depend on how far this member has got with erasing compacted
-// records. Compacted tombstones are therefore skipped. The hash is a sum of per-record digests, so that Donor::finish()
-// can subtract the puts that the compaction has made obsolete.
+// Hashes a range of store records for a comparison between members. Members erase compacted records at different times,
+// so those records must not affect the hash. Compacted tombstones are skipped here. Obsolete puts can be recognized
+// only with the key index, so Donor::finish() subtracts them later from the hash, which is a sum of per-record digests.
 void StoreRead::hash_range() {
   const auto add = [this](kv::RecordId id, std::string_view bytes) {
     if (id.sub >= kv::record_sub_lease) return;
@@ -113,8 +114,8 @@ Answer Donor::finish(StoreRead read, const Holdings& holdings) const {
   if (!read.has_doubts_) return read.is_hash_ ? Answer(read.hash_) : Answer(std::move(read.piece_));
   const kv::Store& store = *holdings.store;
   const kv::Revision compacted = read.range_.compacted;
-  // Refuse if the store's key index has been compacted beyond the request's revision `compacted`. It can then no longer
-  // tell which puts were still live at that revision.
+  // Puts that a compaction to the revision `compacted` makes obsolete must be left out of the response. The key index
+  // identifies them, but it cannot do so once it has been compacted further. Refuse in that case.
   if (store.history_start() > compacted) return Refusal::not_now;
   if (read.is_hash_) {
     for (const StoreRead::Doubt& doubt : read.doubts_) {

@@ -7,8 +7,8 @@
 namespace whitewater::repair {
 namespace {
 
-// Another member's log is not copied if it is this many entries longer than this member's. That member's store is
-// copied instead.
+// When a damaged log is rebuilt from other members' entries, it may grow by at most this many entries. If the others
+// are further ahead, this member gets a copy of a store instead of all those entries.
 constexpr std::uint64_t foreign_entries_max = 100'000;
 constexpr std::uint64_t silent_rounds_max = 100;
 // The maximum total size of the entries that are collected in memory to rebuild a damaged log. A normal start loads at
@@ -60,9 +60,9 @@ LogRepairFsm::Action LogRepairFsm::next(const Policy& policy) {
   return std::exchange(log_, {});
 }
 
-// Decides whether this member may give up its data and rejoin as a new member. That requires a leader and a majority of
-// intact, caught-up members without this one, which then hold every committed entry. The leader must also have read and
-// compared its whole store, so that nothing on this disk can be the last readable copy.
+// Decides whether this member may discard its data and rejoin the cluster as a new member. The other members must have
+// a leader and form an intact, caught-up majority, so that they hold every committed entry. The leader must also have
+// verified its whole store. Otherwise this disk might hold the last readable copy of some record.
 LogRepairFsm::Action LogRepairFsm::rejoin() {
   const auto leader = surveys_.leader_of_others();
   if (!leader) {
@@ -79,9 +79,11 @@ LogRepairFsm::Action LogRepairFsm::rejoin() {
   return Rejoin{!lacks_room_};
 }
 
-// Returns the indexes after which the rebuilt log may start, in order of preference. Entries that an intact store has
-// applied are not needed, so the last indexes of intact stores come first. Otherwise the log must start at the very
-// beginning, or early enough to continue a damaged store that can be repaired.
+// Returns the candidates for the index after which the replacement for this member's damaged log starts, best first:
+// 1. The last index of an intact store, because the entries that it has applied are not needed.
+// 2. Zero, so that a store can be rebuilt from the whole log.
+// 3. An index no later than the last index of a partly readable store, which can then be repaired and brought up to
+//    date.
 std::vector<Index> LogRepairFsm::bases() const {
   const Survey& own = surveys_.own();
   std::vector<Index> whole;
@@ -97,11 +99,13 @@ std::vector<Index> LogRepairFsm::bases() const {
   bases.insert(bases.end(), whole.begin(), whole.end());
   if (surveys_.round == 0) return bases;
   bases.emplace_back(0);
-  // The remaining choices start the rebuilt log at a later index, and so discard older entries. Wait for unreachable
-  // voters first, because one of them may have the only intact store and need those entries to catch up.
+  // The candidates below start the repaired log at a later index, and so discard older entries. Wait a while for
+  // unreachable voters before offering them. Such a voter may have the only intact store, and need those entries to
+  // catch up.
   if (!surveys_.have_all_voters_answered() && surveys_.round < silent_rounds_max) return bases;
-  // Prefer to start the rebuilt log right after the last entry that no member can read. Combining the members' partly
-  // unreadable stores may need every entry that is left.
+  // Start the repaired log as early as possible, right after `lacking_`, the last entry that no member can read.
+  // Merging the members' damaged stores into an intact one needs the log entries between their applied indexes, so no
+  // readable entry should be dropped.
   if (!holed.empty() && lacking_ < holed.back()) bases.push_back(lacking_);
   bases.insert(bases.end(), holed.begin(), holed.end());
   return bases;
@@ -122,13 +126,13 @@ std::vector<EntryId> LogRepairFsm::ends() const {
   for (const auto& [member, survey] : surveys_.of) {
     if (survey.store == StoreState::whole || survey.store == StoreState::holed) others.push_back(survey.stored);
     if (survey.knows_vote) others.push_back(survey.last);
-    // The rebuilt log may also end wherever a member's range of intact entries ends. The other members' logs may be
-    // damaged too, and as many readable entries as possible should be kept.
+    // The end of each range of intact entries, in any member's log, is a candidate for the last entry of this member's
+    // repaired log. That keeps as many entries as possible when the other members' logs are damaged too.
     for (const log::EntrySpan& span : survey.spans) others.push_back({span.last, span.term});
   }
   std::erase_if(others, [&](const EntryId& end) { return is_older(end, oldest) || end.term.is_zero(); });
-  // Sort the possible last entries of the rebuilt log by their distance from `own`, the damaged log's last entry.
-  // Entries that are at least as new as `own` come before all older ones.
+  // Order the candidates for the last entry of the repaired log. First come those that are at least as new as `own`,
+  // the damaged log's last entry, in ascending order. The older ones follow in descending order.
   std::ranges::sort(others, [&](const EntryId& a, const EntryId& b) {
     if (is_older(a, own) != is_older(b, own)) return is_older(b, own);
     return is_older(a, own) ? is_older(b, a) : is_older(a, b);
@@ -145,7 +149,7 @@ bool LogRepairFsm::begin_fetch() {
   const std::vector<EntryId> all_ends = ends();
   for (const Index base : bases()) {
     for (const EntryId& end : all_ends) {
-      // The new log must not end before this member's store does.
+      // The repaired log must reach at least the last entry that this member's store has applied.
       if (end.index < own.stored.index) continue;
       if (end.index > std::max(base, own.last.index) + foreign_entries_max) continue;
       const auto term = surveys_.term_at(end, base);

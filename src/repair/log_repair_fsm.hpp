@@ -26,7 +26,9 @@ class LogRepairFsm {
   // The action that requests the status (Survey) of every member. The owner pauses before each round except the first.
   struct AskAll {};
   struct Rejoin {
-    bool keeps_old_data = true;  // False if the volume has no room for both the old data and the new.
+    // Whether the member keeps its old store on disk until it has rejoined and caught up. It is false if the volume has
+    // no room for two stores.
+    bool keeps_old_data = true;
   };
   using Action = std::variant<Ask, AskAll, NewLog, Rejoin>;
 

@@ -42,11 +42,12 @@ enum class Proof : std::uint8_t { none = 0, partial = 1, whole = 2 };
 
 // One member's status report for repairs: what its log and its store hold, and their condition.
 struct Survey {
-  bool knows_vote = false;  // Whether the member knows its vote and where its log ends.
-  bool is_ready = false;    // Whether the member's store is intact, and it has a leader and has caught up with it.
-  bool is_leader = false;   // Whether the member is the leader and has committed an entry of its term.
-  EntryId last;             // The last entry of the member's log, or a later entry that it knows it has lost.
-  EntryId committed;        // The newest committed entry that the member knows of. Its log need not contain that entry.
+  // Whether the member still knows its Raft vote and the last entry of its log. Damage to the log can destroy both.
+  bool knows_vote = false;
+  bool is_ready = false;   // Whether the member's store is intact, and it has a leader and has caught up with it.
+  bool is_leader = false;  // Whether the member is the leader and has committed an entry of its term.
+  EntryId last;            // The last entry of the member's log, or a later entry that it knows it has lost.
+  EntryId committed;       // The newest committed entry that the member knows of. Its log need not contain that entry.
   // The ranges of intact entries in the member's log. They are filled in only on request.
   std::vector<log::EntrySpan> spans;
   core::Configuration configuration;  // The newest cluster configuration that the member has. It may be empty.

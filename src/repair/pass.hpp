@@ -29,7 +29,8 @@ struct PaceOptions {
 struct PassStart {
   base::Duration age{0};
   bool has_ever_ended = false;
-  // If the restart interrupted a check, the number of bytes that it had read.
+  // Set if the member stopped in the middle of a background read of its data (a scrub or a store comparison). It is the
+  // number of bytes that had been read by then.
   std::optional<std::uint64_t> done_bytes{};
 };
 
@@ -45,8 +46,8 @@ class Pass {
   // Starts a throttled check of all data. Returns true if it resumes a check that a restart interrupted, so that the
   // caller continues at its saved position. Otherwise the caller must read from the beginning.
   [[nodiscard]] bool begin(base::Instant now, std::uint64_t total_bytes);
-  // Starts a check of all data without a rate limit, and abandons any check in progress. The caller must read from the
-  // beginning.
+  // Starts a new pass over all `total_bytes` of the member's data without a rate limit, and abandons any pass in
+  // progress. The caller must reset its read position to the start of the data.
   void hurry(base::Instant now, std::uint64_t total_bytes);
   void on_read(base::Instant now, std::uint64_t bytes);
   void end(base::Instant now);

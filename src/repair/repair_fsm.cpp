@@ -39,8 +39,9 @@ RepairFsm::RepairFsm(RepairOptions options, const replica::MemberFsm& member, co
 
 void RepairFsm::look(base::Instant now) {
   const replica::Replica& replica = member_.replica();
-  // Decide whether damage to the store would be a new incident that must be reported. `damaged_` stays set while a
-  // repaired store catches up, so damage in that phase is new as well.
+  // Decide whether store damage would be a new incident that must be reported. It is new if no damage is known. It is
+  // also new if `damaged_` describes an earlier incident whose store has already been replaced by an intact one, which
+  // is still catching up.
   const bool is_new = !damaged_ || (has_index_ && damaged_->state == StoreState::whole);
   if (node().is_store_damaged() && is_new) {
     const auto failure = replica.store().failure();
@@ -224,8 +225,9 @@ std::optional<RepairFsm::Gap> RepairFsm::gap(base::Instant now) const {
   return Gap{goes_on ? node().last_entry() : committed, newest, false};
 }
 
-// Returns the next action for fetching missing entries. At most one fetch starts in each polling round. If no member
-// has a committed entry intact, it sets `need` to request a store that includes that entry.
+// Returns the next action for fetching missing log entries from other members. After one fetch has started, the next
+// waits for fresh status reports from the members. If a committed entry is intact on no member, the function sets
+// `need`, so that the caller copies a store that has already applied that entry.
 std::optional<RepairAction> RepairFsm::fetch_entries(base::Instant now, std::optional<StoreNeed>& need) {
   if (fetched_) return *std::exchange(fetched_, std::nullopt);
   if (fetch_) return fetch_->next();
@@ -234,9 +236,9 @@ std::optional<RepairAction> RepairFsm::fetch_entries(base::Instant now, std::opt
   auto plan = surveys_.plan(lacking->after.index, lacking->upto);
   if (!plan && !need && lacking->is_committed) need = {plan.error(), id_at(node().committed())};
   if (!plan || std::exchange(fetched_in_round_, surveys_.round) == surveys_.round) return std::nullopt;
-  // Fetch only entries that continue this member's committed entries, which the term at `lacking->after` shows.
-  // Conflicting entries are either stale leftovers of a deposed leader, or belong to a diverged history that a majority
-  // committed after its disks were restored from older copies.
+  // The entries to fetch must continue this member's log. So check that the log they come from has the same term at the
+  // index `lacking->after` as this member's log. If it does not, they are leftovers of a deposed leader, or belong to a
+  // history that diverged when most members were restored from older disks.
   const std::optional<Term> term_before = surveys_.term_at(lacking->upto, lacking->after.index);
   if (term_before ? *term_before != lacking->after.term : !lacking->is_committed) return std::nullopt;
   if (plan->empty()) {
@@ -355,7 +357,8 @@ RepairFsm::Reply RepairFsm::entries(const EntriesQuestion& question) const {
   if (question.first >= log.cached_from() && log.matches(question.first, question.term)) {
     return finish(read, log.slice(question.first, core::message_entries_max, read.bytes_max));
   }
-  // The log on disk may still hold entries that the replica has released.
+  // The requested entries are not cached in memory, so read them from the log files if those have them. The files may
+  // even hold old entries that the Raft core has already discarded.
   return log_.locate(question.first) ? Reply(read) : Reply(Refusal::gone);
 }
 

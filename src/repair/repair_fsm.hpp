@@ -35,8 +35,8 @@ struct RepairStart {
   std::uint64_t first_view = 0;
   PassStart comparison;
   kv::RecordId compared_upto;
-  // True if, before the restart, this member had found that a majority was restored from older disks, and has not
-  // verified its store since. It then does not let the majority overrule its store.
+  // The value of ComparisonFsm::doubts_majority() from before the restart. It is true if most members were restored
+  // from older disks. This member's store is then not replaced just because it differs from theirs.
   bool doubts_majority = false;
 };
 
@@ -75,8 +75,9 @@ class RepairFsm {
   // after each polling round.
   [[nodiscard]] std::map<NodeId, EntryId> log_ends() const;
   [[nodiscard]] base::Duration survey_pause() const;
-  // Returns whether this member's cluster configuration may be out of date. If so, the caller should also poll the
-  // members that appear in the configurations that other members report.
+  // Returns whether this member's list of cluster members may be out of date. The caller regularly requests the status
+  // of every member on that list. If this returns true, it should also ask any further members that the responses
+  // mention.
   [[nodiscard]] bool asks_beyond_configuration() const;
 
   [[nodiscard]] RepairAction next_repair(base::Instant now);
@@ -100,13 +101,15 @@ class RepairFsm {
   // since that call.
   [[nodiscard]] std::optional<bool> is_proven(base::Instant now);
 
-  // Serves a repair request from the member `asker`. If the reply is a Survey, the owner must complete its `report`.
+  // Serves a repair request from the member `asker`. If the request is for this member's status, the reply is a Survey
+  // whose field `report` is only partly filled in. The caller must complete that field before sending the reply.
   [[nodiscard]] Reply on_question(base::Instant now, NodeId asker, const Question& question);
   [[nodiscard]] Answer finish(base::Instant now, StoreRead read, const Question& question);
   [[nodiscard]] static Answer finish(const LogRead& read, std::vector<core::Entry> entries);
 
-  // Fills in the parts of `report` that this class knows: the condition, the damage and remedy texts, and the progress
-  // of the store copy and of the comparison.
+  // Fills in the fields of `report` that this class knows. They state whether this member is damaged, what the damage
+  // is and what is being done about it. They also give the progress of copying a store, and of comparing this store
+  // with other members'.
   void describe(base::Instant now, Report& report) const;
   [[nodiscard]] std::vector<Event> take_events() { return std::exchange(events_, {}); }
   [[nodiscard]] const Surveys& surveys() const { return surveys_; }
@@ -157,9 +160,9 @@ class RepairFsm {
   bool has_met_restored_majority_ = false;
   // True from a call of want_proof() until the whole store has been verified against the other members' stores.
   bool wants_proof_ = false;
-  // True if this store's hash has differed from another member's at any time since want_proof(). It stays set after the
-  // mismatch disappears, because a compaction may have erased the wrong records while a store snapshot that is being
-  // copied still contains them.
+  // True if this store has disagreed with another member's at any time since want_proof() was called. The flag stays
+  // set even if the stores agree again. A compaction may merely have erased the differing records, and a copy of this
+  // store that was started earlier would still contain them.
   bool is_doubted_ = false;
   Donor donor_;
   std::vector<Event> events_;

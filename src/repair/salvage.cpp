@@ -23,7 +23,7 @@ Salvage::Salvage(NodeId self, log::LogImage& image, const Leftovers& leftovers, 
   }
 }
 
-// Finds the newest cluster configuration by reading the intact entries after the store's last entry once.
+// Finds the newest cluster configuration. It scans the intact log entries that the store has not applied yet.
 void Salvage::read_configuration() {
   for (const log::EntrySpan& span : log_.spans) {
     for (Index next = std::max(span.first, survey_.stored.index.next()); next <= span.last;) {
@@ -48,9 +48,10 @@ void Salvage::judge_vote(const Leftovers& leftovers) {
   for (const auto& [member, entry] : leftovers.acknowledged) {
     if (member != self_ && !survey_.configuration.contains(member)) continue;
     if (entry.index > survey_.committed.index) survey_.committed = entry;
-    // If this member once acknowledged an entry beyond the end of its log, the log has lost its tail, and perhaps a
-    // vote. The exception is a loss that was already known before this damage and is recorded in `leftovers.missing`.
-    // The vote in the log then stays valid (docs/decisions/0011).
+    // If this member once acknowledged an entry beyond the end of its log, the log has lost its tail. The log also
+    // stores the Raft vote, so a newer vote may have been lost too. That does not apply if `leftovers.missing` is set:
+    // the member then already knew that it lacked entries before its log was damaged, and its stored vote is valid
+    // (docs/decisions/0011).
     const bool went_further = member == self_ && is_older(survey_.last, entry);
     if (went_further && !leftovers.missing && !is_installed) survey_.knows_vote = false;
   }

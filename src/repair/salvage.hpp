@@ -31,8 +31,9 @@ class Salvage {
   // `image` must outlive the Salvage. See Donor's constructor for `first_view`.
   Salvage(NodeId self, log::LogImage& image, const Leftovers& leftovers, std::uint64_t first_view);
 
-  // Returns this member's status report for repairs. `knows_vote` is false if the store, or the file that records
-  // acknowledged entries, shows that the log has lost its end. A later vote may have been lost with it.
+  // Returns this member's status report for repairs. Its `knows_vote` is false if other files in the data directory
+  // show that the log once had more entries. The Raft vote is stored in the log, so the newest vote may have been lost
+  // with those entries.
   [[nodiscard]] const Survey& survey() const { return survey_; }
   [[nodiscard]] const log::SalvagedLog& log() const { return log_; }
   [[nodiscard]] core::HardState hard_state() const { return log_.hard_state.value_or(core::HardState{}); }

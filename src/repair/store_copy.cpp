@@ -67,11 +67,11 @@ kv::Revision StoreCopy::clean_upto(const Source& source) const {
   return std::max(view.meta.compaction_finished, std::min(meta_.compacted, view.meta.current));
 }
 
-// Returns whether the records after `position_` may be read from `source`. If `source` has erased compacted records in
-// that range, it is unusable in two cases:
-// - It has compacted further than the store that is being reproduced, so it may lack a record that is still needed.
-// - A less compacted store has already supplied puts. `source` may lack their tombstones, so deleted keys would
-//   reappear.
+// Returns whether the member `source` may supply the next records, those after `position_`, for the new store. A member
+// that has already erased compacted records in that range is ruled out in two cases:
+// - Its compaction revision is higher than the new store's. It may then lack records that the new store needs.
+// - Another member has already supplied uncompacted puts. `source` may have erased the tombstones that follow them, and
+//   the deleted keys would reappear.
 bool StoreCopy::may_continue_with(const Source& source) const {
   if (source.is_lost || source.hole_upto > position_) return false;
   if (!source.view) return true;
@@ -168,9 +168,9 @@ void StoreCopy::on_piece(Source& source, kv::RecordPiece piece) {
   waiting_ = std::move(piece.records);
 }
 
-// `records` come from `source`, whose store is older than the one that is being reproduced. This removes the lease and
-// user records that the log entries between the two stores have erased. Returns false if that is unknown for any
-// record.
+// `records` come from the store of `source`, which has applied fewer log entries than the new store must reflect. This
+// removes from `records` the lease and user records that the additional entries have erased. Returns false if it cannot
+// tell for some record whether they erased it.
 bool StoreCopy::drop_erased_tables(Source& source, std::string& records) {
   std::string kept;
   bool is_known = true;
@@ -209,9 +209,9 @@ StoreCopy::Action StoreCopy::finish(const Surveys& surveys) {
   }
   is_made_ = !term_.is_zero() || meta_.applied.is_zero();
   if (is_made_) return Done{};
-  // The member whose store was copied has lost its log, so the term of the store's last entry must come from the other
-  // members' status reports. Wait for a polling round that began after the copying did, because older reports may not
-  // cover that entry.
+  // The term of the copied store's last entry is unknown, because the member that supplied the store has lost its log.
+  // Derive it from the other members' status reports. Reports that were requested before the copy started may not
+  // include that entry yet, so wait for newer ones.
   if (surveys.round < opened_in_round_ + 2) return AwaitSurveys{};
   term_ = surveys.committed_term(meta_.applied).value_or(Term(0));
   is_made_ = !term_.is_zero();

@@ -29,8 +29,8 @@ class StoreCopy {
   };
   using Action = std::variant<Ask, OpenBackend, Pause, AwaitSurveys, Done, Failed>;
 
-  // Copies the store of the member `base`, and fills its unreadable ranges from the members in `donors`. Without a
-  // base, the result is the empty store from before the first log entry.
+  // Prepares to copy the store of the member `base`. Records that `base` cannot read come from the members in `donors`.
+  // If `base` is nullopt, an empty store is built, to which the caller can apply the whole log.
   StoreCopy(std::optional<NodeId> base, const std::vector<NodeId>& donors);
 
   [[nodiscard]] Action next(const Surveys& surveys);
@@ -52,9 +52,9 @@ class StoreCopy {
     bool is_lost = false;
     kv::RecordId hole_upto{};
     bool has_given = false;
-    // The store of `member` may be at a different log index than the store that is being reproduced. The flag is true
-    // once an attempt was made to fetch the entries in between, and `changes` summarizes what they did to leases and
-    // users.
+    // These fields are used if the store of `member` fills gaps in another member's store that has a different applied
+    // index. `changes` summarizes what the log entries between the two indexes did to leases and users.
+    // `are_changes_sought` is true once fetching those entries was attempted.
     bool are_changes_sought = false;
     std::optional<TableChanges> changes{};
   };
@@ -76,8 +76,8 @@ class StoreCopy {
   // it cannot read.
   std::vector<Source> sources_;
   Source* asked_ = nullptr;
-  // Fetches the log entries between the applied indexes of two stores: the one that is being copied, and the one that
-  // is to fill a gap in it (`asked_`).
+  // Set while log entries are being fetched so that records from two members' stores can be merged. It fetches the
+  // entries between the applied indexes of `sources_.front()` and `asked_`.
   std::optional<EntryFetch> changes_fetch_;
   std::size_t silences_ = 0;  // The number of consecutive requests that got no response or a temporary refusal.
   std::uint64_t opened_in_round_ = 0;

@@ -24,7 +24,8 @@ bool gives_records(const Survey& survey) {
   return is_readable && !survey.has_difference;
 }
 
-// Returns whether the member can verify its store against the others. Only an intact store that is in use is compared.
+// Returns whether the member that sent `survey` can verify its store by comparing hashes with other members. That
+// requires an intact store and a running replica that has applied entries.
 bool can_prove(const Survey& survey) { return survey.store == StoreState::whole && !survey.applied.is_zero(); }
 
 // Returns a member that must be repaired before this one, if any. Members whose stores differ from the majority are
@@ -39,11 +40,13 @@ std::optional<NodeId> earlier_in_turn(const Surveys& surveys) {
   return std::nullopt;
 }
 
-// Returns the members whose stores could be copied, in order of preference. Among the intact stores, those in use come
-// first because they are the newest. Followers come before the leader because they are less busy.
+// Returns the members whose stores could be copied to replace this member's, best first. Intact stores come first.
+// Among those, members that have caught up with the leader are preferred because their data is newest, and then
+// followers because they are less busy than the leader.
 std::vector<NodeId> bases_of(const Surveys& surveys, const StoreNeed& need) {
   std::vector<NodeId> bases;
-  // A store that is too old is still usable if the members' logs have the entries to bring it up to date.
+  // A replacement store must have applied the log up to `need.from`. One that has applied only up to an earlier index
+  // `end` is still usable if the members' logs hold the entries to bring it up to date.
   const auto is_of_use = [&](Index end) { return end >= need.from || surveys.plan(end, need.committed).has_value(); };
   for (const auto& [member, survey] : surveys.of) {
     if (gives_records(survey) && is_of_use(survey.stored.index)) bases.push_back(member);

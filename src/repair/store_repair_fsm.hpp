@@ -64,30 +64,35 @@ class StoreRepairFsm {
   [[nodiscard]] std::uint64_t store_bytes() const { return attempt_ ? attempt_->store_bytes : 0; }
 
  private:
-  // For each member: its id, its store's condition, its store's last index, and the number of intact ranges in its log.
-  // A failure to copy a store that would otherwise recur is retried early when any of these changes.
+  // A summary of the data that the members can supply for a repair. It lists each member's id, the state and last index
+  // of its store, and the number of intact ranges in its log. A failed repair is retried early if this summary changes.
   using Offers = std::vector<std::tuple<NodeId, StoreState, Index, std::size_t>>;
   struct Failure {
     std::string why;
-    // The state of the members' stores and logs when the attempt failed. A change of that state allows a retry before
-    // `until`. If it is empty, the retry always waits until `until`.
+    // The data that the members could supply when copying a store failed. As soon as they report something different,
+    // the copy may be retried without waiting for `until`. The vector is empty after a transient failure, whose retry
+    // always waits for `until`.
     Offers offers;
     base::Instant until;
   };
   struct Attempt {
-    NodeId base;  // The member whose store is copied, or zero if the copy starts from the empty store.
+    // The member whose store is copied to replace this member's store. It is zero if the replacement is built by
+    // applying the whole log to an empty store.
+    NodeId base;
     std::unique_ptr<StoreCopy> copy;
     std::uint64_t store_bytes = 0;
     bool needs_proof = false;
-    // The round of status polling in which the copying began. If the source member reports in that round that it has
-    // verified its store, the report is ignored, because it may describe an earlier verification.
+    // The value of Surveys::round when this attempt to copy the store of `base` began. A claim by `base` to have
+    // verified its store counts only if it comes from a later round of status reports. An earlier claim may refer to an
+    // old verification.
     std::uint64_t round = 0;
     Proof proof = Proof::none;
     bool has_room = false;
     std::optional<base::Instant> busy_since{};
     std::optional<EntryFetch> log_check{};
-    // The new store is brought up to this index by applying the entries that `log_check` fetches, because this member's
-    // own log does not hold them.
+    // This member's log may start later than the point at which a store copied from another member ends. The entries in
+    // between, up to this index, are fetched from other members (`log_check`) and applied to the copy before it is
+    // installed.
     Index apply_upto{};
     bool has_log_failed = false;
   };

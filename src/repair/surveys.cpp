@@ -10,8 +10,8 @@
 namespace whitewater::repair {
 namespace {
 
-// Returns the lowest index that is known to have the term `end.term` in the log that ends with `end`. All entries of a
-// term come from one leader, so they are contiguous in every log.
+// Returns the lowest index, up to `end.index`, at which any member's status report shows an entry of the term
+// `end.term`. A term's entries are contiguous, so all entries from that index to `end` have this term.
 Index first_known_of_term(const Surveys& surveys, EntryId end) {
   Index first = end.index;
   const auto note = [&](Index index, Term term) {
@@ -130,8 +130,9 @@ EntryId Surveys::whole_end(NodeId member, Index after) const {
   return newest;
 }
 
-// A log end qualifies only if the members whose logs are no newer form a majority in every configuration that any
-// member reports. Any of those configurations may have committed an entry.
+// To count as able to win an election, a member's log must be at least as up to date as the logs of a majority. The
+// members may report different configurations, and any of them may have committed an entry. So a majority is required
+// in each one.
 std::optional<EntryId> Surveys::end_of_majority(NodeId without) const {
   const auto configurations = configurations_of(*this);
   std::optional<EntryId> oldest;

@@ -36,25 +36,26 @@ struct Surveys {
   // Returns the term at `index` in the Raft log whose last entry is `end`. By log matching, `end` determines all
   // entries before it. Returns nullopt if the entry ranges that the members have reported do not reveal the term.
   [[nodiscard]] std::optional<Term> term_at(EntryId end, Index index) const;
-  // Returns the term of the entry at `index`, which must have been committed before this polling round began. Returns
-  // nullopt if the reports do not show it.
+  // Returns the term of the committed entry at `index`, or nullopt if the members' status reports in `of` do not reveal
+  // it. The entry must have been committed before those reports were requested.
   [[nodiscard]] std::optional<Term> committed_term(Index index) const;
-  // Returns from which members to fetch the entries that follow `after` in the log that ends with `end`. The fetches
-  // are in ascending order, and use this member's own entries where it has them. On failure, the error is the index of
-  // the last entry that no member has intact.
+  // Plans how to download the log entries from `after` + 1 up to and including `end`. Returns ranges of entries in
+  // ascending order, each with a member that has it intact, preferably this member. On failure, the error is the index
+  // of the last entry that no member has intact.
   [[nodiscard]] boost::system::result<std::vector<Fetch>, Index> plan(Index after, EntryId end) const;
   // Returns the newest entry that any member knows to be committed.
   [[nodiscard]] EntryId newest_committed() const;
-  // Returns the newest entry of `member`'s log up to which the log can be reassembled, which means that every entry
-  // between `after` and it is intact on some member. The status reports must include Survey::spans.
+  // Returns the last entry of `member`'s log that is still usable despite damage. An entry is usable if every entry
+  // from `after` + 1 up to it is intact on at least one member. The members' status reports must include Survey::spans.
   [[nodiscard]] EntryId whole_end(NodeId member, Index after) const;
 
-  // Returns the oldest last entry that is at least as up to date as the logs of a majority, not counting the member
-  // `without`. A log that ends with it could win an election, so by Raft's election restriction it holds every
-  // committed entry.
+  // Finds the least up-to-date member whose log could still win an election, and returns the last entry of that log. By
+  // Raft's election restriction, that log holds every committed entry. The member `without` counts neither as a
+  // candidate nor as a voter.
   [[nodiscard]] std::optional<EntryId> end_of_majority(NodeId without = {}) const;
   [[nodiscard]] bool have_all_voters_answered() const;
-  // Returns the leader if it has a majority of ready members without this member, and otherwise nullopt.
+  // Returns the leader's id if the other members can do without this member: they have a leader, and a majority of the
+  // voters are intact and caught up even if this member is not counted. Otherwise returns nullopt.
   [[nodiscard]] std::optional<NodeId> leader_of_others() const;
   // Returns the member's name, such as "ww-1:8090", or its id if the name is unknown.
   [[nodiscard]] std::string name_of(NodeId member) const;

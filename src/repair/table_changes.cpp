@@ -15,8 +15,9 @@ void TableChanges::add(const core::Entry& entry) {
   const kv::Actor actor = kv::take_actor(bytes);
   const auto command = kv::decode_command(bytes);
   if (!command) return;
-  // Collect the commands that can erase or replace a lease's record. A grant cannot. Nor does it prove that the lease
-  // did not exist before, because a grant for an id that is taken is logged too, and just fails.
+  // Record the commands that can erase or replace a lease's stored record, so that fate_of() can tell whether the
+  // record still exists after this entry. Grants are ignored, because a grant for an existing lease just fails and
+  // leaves its record unchanged.
   if (const auto* revoke = std::get_if<kv::RevokeLease>(&*command)) {
     add_revoke(*revoke, actor);
   } else if (const auto* renew = std::get_if<kv::RenewLeases>(&*command)) {
@@ -40,9 +41,8 @@ void TableChanges::add_revoke(const kv::RevokeLease& revoke, const kv::Actor& ac
   }
 }
 
-// The order of the log entries passed to add() does not matter here. `record` stays as it is until one of them replaces
-// or erases it, so each can be tested against `record` alone. The conditions mirror those under which kv::Store
-// rewrites a record.
+// Checks whether any log entry passed to add() would erase or replace `record`, under the same conditions as kv::Store.
+// The order of the entries does not matter, because `record` is unchanged until the first entry that affects it.
 TableChanges::Fate TableChanges::fate_of(std::string_view record) {
   if (has_standby_step_) return Fate::unknown;
   if (kv::is_standby_record(record)) return Fate::kept;
@@ -67,8 +67,9 @@ TableChanges::Fate TableChanges::fate_of(std::string_view record) {
 }
 
 bool TableChanges::fits_later(const kv::Store& store) const {
-  // A cluster that is a standby of another cluster, or was fenced for a failover, refuses commands that change leases.
-  // So it is unknown whether such commands in the log took effect.
+  // A standby cluster, or one that is fenced for a failover, refuses commands that change leases. The lease commands
+  // passed to add() may have been applied before or after the cluster entered that state. So it is unknown whether they
+  // took effect.
   if (store.standby().is_frozen() && !leases_.empty()) return false;
   return !assumes_no_auth_ || !(store.auth().is_enabled() || has_auth_change_);
 }

@@ -1,7 +1,7 @@
 // A repair may combine the records of two stores that have applied the log up to different indexes. That is simple for
 // keys, whose records stay until a compaction. But the record of a lease, user, role or quota is erased without a trace
-// when it changes or is removed. TableChanges reads the log entries between the two indexes to find out which of those
-// records they have erased. The class does no I/O.
+// when it changes or is removed. TableChanges reads the log entries between the two indexes, and works out which
+// records were erased in that interval. The class does no I/O.
 #pragma once
 
 #include <map>
@@ -20,16 +20,17 @@ class TableChanges {
   // Records the effects of one entry. Entries must be added in log order.
   void add(const core::Entry& entry);
 
-  // Returns whether a lease, user, role or quota record survives the log entries passed to add(). `record` must come
-  // from a store that has not applied them. For a lease that a client revoked, the function assumes that auth was off
-  // and the revocation succeeded; fits_later() checks that.
+  // Returns whether applying the log entries passed to add() would keep or erase `record`, a stored lease, user, role
+  // or quota. `record` must come from a store that has not applied those entries. A client's request to revoke a lease
+  // is assumed to have succeeded. With auth enabled it might have been denied, so call fits_later() afterwards.
   [[nodiscard]] Fate fate_of(std::string_view record);
-  // fate_of() assumes that the lease commands in the log entries passed to add() were not refused. Returns whether
-  // `store`, which has the state after those entries, confirms that.
+  // Returns whether the results of fate_of() can be trusted. They assume that no lease command was refused, for example
+  // for lack of permission. `store` must have applied the log entries passed to add(), and its state shows whether a
+  // refusal was possible.
   [[nodiscard]] bool fits_later(const kv::Store& store) const;
-  // `store` has the state before the log entries passed to add(), but was partly filled from a store that had applied
-  // them. Returns whether it is certain to have every lease, user, role and quota record that those entries may have
-  // erased.
+  // Returns whether the repaired `store` is certain to have all its lease, user, role and quota records. Call this if
+  // some of its records came from a newer store. The log entries passed to add() are those that only the newer store
+  // has applied, and they may have erased such records there.
   [[nodiscard]] bool fits_earlier(const kv::Store& store) const;
 
  private:
