@@ -22,8 +22,9 @@ void AdmissionWindow::on_full(base::Instant now) {
 }
 
 void AdmissionWindow::on_modest_client(base::Instant now) {
-  // When a low-volume client first appears, drop the limit on work in flight (`size_`) to its minimum. Few requests
-  // queue in the log while the limit grows again, so their latency shows the true round-trip time.
+  // A low-volume client has just appeared, and its requests would queue in the log behind another client's flood. Drop
+  // the limit on work in flight (`size_`) to its minimum to drain that queue. While the limit grows again, the true
+  // round-trip time can be measured.
   if (!narrow_until_) {
     size_ = narrow_cost_min;
     measurement_.reset();

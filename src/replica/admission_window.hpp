@@ -1,13 +1,14 @@
 // AdmissionWindow limits how much work a member's clients may have in flight at once. Any more would only queue in the
-// log, where no request can overtake another. So the window is the amount of work that the cluster completes in a
-// target time, measured while requests were waiting. The target time depends on the mode:
+// log, where no request can overtake another. The limit is the amount of work that the cluster completes in a target
+// time, measured while requests were waiting. There are two modes:
 //
-// - In wide mode, it is two round trips plus a queueing delay. A client that floods the member gets the cluster's full
-//   throughput.
-// - In narrow mode, it is two round trips, which leaves the disks some idle time. This mode applies while a low-volume
-//   ("modest") client is active during a flood.
+// - In wide mode, the target time is two round trips plus a queueing delay. A client that floods the member gets the
+//   cluster's full throughput.
+// - In narrow mode, it is only two round trips, so almost nothing queues in the log. This mode is used while one client
+//   floods the member and another ("modest") client sends few requests. It gives up some throughput so that those few
+//   requests do not wait behind the flood.
 //
-// Costs are measured in bytes; see docs/decisions/0024. The class does no I/O and runs on the replica's thread.
+// Work is measured in bytes; see docs/decisions/0024. The class does no I/O and runs on the replica's thread.
 #pragma once
 
 #include <cstddef>
@@ -37,9 +38,9 @@ class AdmissionWindow {
   // Reports a request from a low-volume client while another client floods this member. The limit on requests in flight
   // is then lowered for `narrow_time`, so that the low-volume client does not queue behind the flood.
   void on_modest_client(base::Instant now);
-  // Reports how many bytes of applied entries this member and the other members have proposed. Call it while a client
-  // floods this member. If the other members' share is small, their clients are low-volume and would queue behind the
-  // flood, so the limit on requests in flight is lowered.
+  // Detects low-volume clients of other members while a client floods this member. `own_cost` and `others_cost` are the
+  // bytes of newly applied entries that this member and the other members proposed. All members share one log, so the
+  // flood delays the others' writes too. If they write comparatively little, this calls on_modest_client().
   void on_applied(base::Instant now, std::size_t own_cost, std::size_t others_cost);
 
  private:

@@ -32,8 +32,8 @@ class AutoCompactor {
   // Returns the revision up to which the leader should compact now, if a compaction is due. The caller must then report
   // the result with on_outcome().
   [[nodiscard]] std::optional<kv::Revision> on_time(base::Instant now, bool is_leader, kv::Revision current);
-  // Reports the result of the compaction that on_time() requested. If `is_compacted` is false, it is retried at the
-  // next periodic check. It also counts as success if a client has already compacted further.
+  // Reports the result of the compaction that on_time() requested. Pass true if it succeeded, or if a client had
+  // already compacted at least as far. Otherwise the compaction is retried at the next periodic check.
   void on_outcome(base::Instant now, bool is_compacted);
 
  private:
@@ -45,7 +45,8 @@ class AutoCompactor {
   base::Instant next_look_;
   // The time of the last successful compaction, or of this object's creation if there was none.
   base::Instant last_compaction_;
-  // True once a compaction has been requested. The first one waits for a full period, even if that exceeds an hour.
+  // True once the first automatic compaction has been requested. The first waits for the full retention period, whereas
+  // later ones run at least once per hour.
   bool was_due_ = false;
   kv::Revision compacted_ = 0;  // The revision up to which this member last compacted as leader.
   std::optional<kv::Revision> asked_;

@@ -30,8 +30,9 @@ class CatchUp {
 
   // Returns true if the store has caught up with a leader at least once since this process started.
   [[nodiscard]] bool has_caught_up() const { return has_caught_up_; }
-  // Returns how far the store lags behind the cluster, as a duration. It is the time since observe() sampled the commit
-  // index that the store must reach next. Returns zero if no leader has been heard from yet.
+  // Returns how far the store lags behind the cluster, as a duration. observe() notes the commit index, and notes it
+  // anew once the store has applied it. The lag is the time since it was last noted, or zero if no leader has been
+  // heard from yet.
   [[nodiscard]] base::Duration lag(base::Instant now) const { return lap_ ? now - lap_->begun : base::Duration{0}; }
 
  private:

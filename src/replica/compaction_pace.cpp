@@ -8,15 +8,16 @@ namespace {
 
 constexpr base::Duration counting_interval = base::milliseconds(200);
 constexpr std::uint64_t busy_writes_per_second = 1000;
-// These constants set the rate of compaction under load. Each record is first removed from the index, and then erased
-// from the backend. The erase is the more expensive step, mostly through background work.
+// While clients write heavily, a compaction erases records from RocksDB at a base rate plus a rate that is proportional
+// to the clients' writes. Before that, it removes the records from the in-memory key index. That step is cheaper, and
+// runs `forgotten_per_erase` times as fast.
 constexpr std::uint64_t erases_per_second_min = 2'500;
 constexpr std::uint64_t erases_per_ten_writes = 14;
 constexpr std::uint64_t forgotten_per_erase = 5;
 constexpr base::Duration short_pause = base::milliseconds(1);
 constexpr base::Duration busy_pause = base::milliseconds(5);
-// The number of records in a compaction step is proportional to the time since the previous step, and this constant
-// caps that time. A late timer is thus made up for, but the idle time between two compactions does not cause a burst.
+// A compaction step handles a number of records that is proportional to the time since the previous step, so a late
+// step does more work. This constant caps that time. Otherwise the first step after a long idle period would be huge.
 constexpr base::Duration credit_max = base::milliseconds(50);
 constexpr std::uint64_t micros_per_second = 1'000'000;
 

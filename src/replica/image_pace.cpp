@@ -17,7 +17,8 @@ constexpr std::uint64_t busy_backlog_divisor = 16;
 constexpr std::uint64_t quiet_backlog_divisor = 64;
 
 constexpr base::Duration period = base::milliseconds(200);
-// The store counts as quiet if it writes at most this many units (roughly, records) per `period`.
+// The store counts as quiet if it writes at most about this many records per `period`. A quiet store saves its key
+// index to disk sooner and at full speed.
 constexpr std::uint64_t quiet_units_max = 100;
 constexpr base::Duration begin_interval = base::seconds(10);
 // A newly saved copy of the key index is usable only once the store has flushed the records that it covers. This is how
@@ -35,8 +36,9 @@ constexpr base::Duration file_pause = base::microseconds(250);
 }  // namespace
 
 void ImagePace::note_writes(base::Instant now, std::uint64_t written) {
-  // `written` counts the store's writes, and restarts at zero when the store is replaced. The unsigned difference then
-  // wraps around to a huge value, so the store counts as busy for one `period`.
+  // Check whether the store has written only a little since its write counter was last sampled in `written_`. The
+  // counter restarts at zero when the store is replaced. The subtraction then wraps around, which only makes the store
+  // look busy until the next sample.
   const bool are_few = written - written_ <= quiet_units_max;
   if (are_few && now - period_began_ < period) return;
   is_quiet_ = are_few;

@@ -40,7 +40,8 @@ class ImagePace {
   // just stopped writing.
   base::Instant next_begin_;
   base::Instant next_flush_;
-  // True if a flush of the store was already requested so that the newly saved copy of the key index becomes usable.
+  // A newly saved copy of the key index may be used only once the records that it lists are on disk. This is true if a
+  // flush of the store has already been requested for that purpose.
   bool has_flushed_ = false;
 };
 

@@ -32,8 +32,9 @@ void LeaseClock::on_time(base::Instant now, const RaftState& raft) {
 
   if (std::exchange(term_, raft.term) == raft.term) return;
   term_start_ = time_;
-  // This election ends an outage if lease time stopped at most detection_time() ago. Lease time may have advanced in
-  // between, because a member that was frozen still believes in the old leader for a while before the election starts.
+  // A new term has begun. If lease renewals were recently interrupted, this election ends a cluster outage. The
+  // interruption may lie up to detection_time() back, because a member that resumes after a freeze keeps counting time
+  // until it notices that its leader is lost.
   if (interrupted_at_ && time_ - *interrupted_at_ <= detection_time()) outage_end_ = time_;
 }
 

@@ -1,10 +1,12 @@
 // LeaseClock measures the time that counts towards the expiry of leases. It runs only while a client could renew a
-// lease, as far as this member can tell. It also records when the last outage ended. The Lessor owns it. It does no I/O
-// and knows nothing about individual leases.
+// lease, as far as this member can tell. It stops while there is no leader, while the log is full, while entries are
+// waiting but none is applied, and across a jump of the member's clock.
 //
-// The clock stops while there is no leader, while the log is full, while entries are waiting but none is applied, and
-// across a jump of the member's clock. An outage is such a stop that lasts more than half an election timeout and ends
-// in an election. A leadership transfer is shorter than that, and so is an election that succeeds at the first attempt.
+// It also records when the last outage ended, because leases then get their full TTL again. An outage means that the
+// clock was stopped for more than half an election timeout, and that an election followed. A leadership transfer, or an
+// election that succeeds at the first attempt, is too short to count as one.
+//
+// The Lessor owns this object. It does no I/O and knows nothing about individual leases.
 #pragma once
 
 #include <optional>
@@ -28,7 +30,9 @@ struct RaftState {
 
 class LeaseClock {
  public:
-  using Time = base::Duration;  // A reading of this clock, which is the time for which it has run since its creation.
+  // A LeaseClock reading. It is the time since the LeaseClock was created, minus the periods in which clients could not
+  // renew leases.
+  using Time = base::Duration;
 
   LeaseClock(base::Duration election_timeout, base::Instant now)
       : election_timeout_(election_timeout), last_running_(now), last_progress_(now) {}
@@ -40,9 +44,10 @@ class LeaseClock {
 
   [[nodiscard]] Time now() const { return time_; }
   [[nodiscard]] bool is_running() const { return is_running_; }
-  // Returns this clock's reading at the moment when the current leader began to serve.
+  // Returns the value that now() had when the current leader began to serve.
   [[nodiscard]] Time term_start() const { return term_start_; }
-  // Returns this clock's reading at the end of the last outage, or zero if there has been no outage.
+  // Returns the value that now() had when the cluster last recovered from an outage, or zero if it never had one. An
+  // outage is a period in which leases could not be renewed, followed by an election.
   [[nodiscard]] Time outage_end() const { return outage_end_; }
   // Returns the longest time that this member may take to notice that the cluster has lost its quorum, and so to stop
   // counting leases down. A leader without a majority steps down within two election timeouts. A follower that still

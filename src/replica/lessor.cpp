@@ -78,9 +78,9 @@ void Lessor::forget(kv::LeaseId id) {
 void Lessor::set_count(kv::LeaseId id, const Count& fresh) {
   Count& count = counts_[id];
   count = {fresh.countdown, fresh.renewed_at, fresh.ttl_seconds, fresh.is_inherited, count.place, count.queued_for};
-  // Avoid moving the lease in the queue at every renewal. Checking a lease too early is harmless, because the check
-  // only reschedules it. So the lease keeps its position if that lies in the second half of its remaining time, since a
-  // live client renews again before then.
+  // `queue_` orders the leases by the time of their next expiry check, and moving a lease at every renewal would be
+  // costly. An early check is harmless, because it only reschedules the lease. So keep the scheduled check if it is at
+  // least halfway to the new due time (`mark_time`). A live client renews again before then.
   const Time mark_time = mark_time_of(count);
   const Time half_time = clock_.now() + (mark_time - clock_.now()) / 2;
   if (!count.place || count.queued_for < half_time || count.queued_for > mark_time) schedule(id, count, mark_time);
@@ -148,8 +148,9 @@ void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseC
     const Countdown checkpoint{clock_.now(), lease.remaining_seconds};
     if (change.kind == kv::LeaseChange::Kind::checkpointed && checkpoint.deadline() < count.countdown.deadline()) {
       count.countdown = checkpoint;
-      // Make the lease due for a check now. The logged TTL may predate a cluster outage, which extends all leases. The
-      // leader then logs the corrected TTL at that check.
+      // The remaining TTL that was just adopted from the log may be out of date, because a cluster outage since then
+      // extends all leases. Schedule the lease for the next take_commands(), in which a leader recomputes that TTL and
+      // writes it to the log.
       schedule(change.id, count, clock_.now());
     }
   }

@@ -69,7 +69,7 @@ class Lessor {
   using Time = LeaseClock::Time;
   struct Countdown {
     Time since{0};
-    std::int64_t seconds = 0;  // The number of seconds that were left at the time `since`.
+    std::int64_t seconds = 0;  // The lease's remaining TTL in seconds, as of the time `since`.
 
     [[nodiscard]] Time deadline() const;
   };

@@ -12,9 +12,9 @@ namespace whitewater::replica {
 // Builds the Raft core's initial log state. The entries are moved out of `recovered`.
 [[nodiscard]] core::LogStart take_log_start(log::RecoveredLog& recovered);
 
-// Returns true if the store was installed from a snapshot that ends at `installed`, and the log does not contain that
-// entry. The log's entries are then useless, and the log must be reset. `applied` is the store's applied index. If it
-// is past the snapshot, the log has already been reset.
+// Detects a crash between installing a snapshot and resetting the log to continue after it. `installed` is the
+// snapshot's last entry, and `applied` is the store's applied index. Returns true if the store has applied nothing
+// since the snapshot and the log does not contain `installed`. The caller must then reset the log.
 [[nodiscard]] bool is_log_behind_snapshot(const log::RecoveredLog& recovered, core::Index applied,
                                           const std::optional<core::TermRun>& installed);
 

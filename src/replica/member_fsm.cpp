@@ -26,12 +26,12 @@ void count(const kv::LeaseChange& change, bool is_leader, MemberCounters& counte
 
 }  // namespace
 
-// Returns how urgently the Raft log must discard old entries. Once half of its size budget is in use, entries are kept
-// only for responsive followers. At three quarters, they are kept for no follower. `segments_overflow` is added to the
-// budget for the second threshold, but not for the first.
-//
-// A log with few segments can be full below three quarters, because it holds some of its space in reserve. A full log
-// always yields LogPressure::critical, unless it can still grow and only has to wait for a new segment.
+// Returns how urgently the Raft log must discard old entries that it keeps for lagging followers:
+// - `high` once half of its budget of segments is in use.
+// - `critical` at three quarters of the budget. For this threshold the budget includes `segments_overflow`, the extra
+//   segments that are granted while a member catches up.
+// - `critical` also if the log is full and cannot add a segment. A small log can be full below three quarters, because
+//   it holds some space in reserve.
 LogPressure pressure_of(const LogStatus& log) {
   const std::uint32_t used = log.segments - log.segments_free;
   const bool is_full_for_good = log.is_full && log.segments >= log.segments_max;
@@ -135,8 +135,9 @@ void MemberFsm::on_peer_gone(base::Instant now, core::NodeId peer) {
 void MemberFsm::on_tick(base::Instant now, const LogStatus& log, ProcessStatus process) {
   watch_disk(log.oldest_write_age);
   replica_.on_tick(now);
-  // Sample the store's progress before watch_sickness() reads the lag. The lag grows with the time since the last
-  // sample, so even an up-to-date store would otherwise appear to lag by one tick.
+  // Update `catch_up_`, which measures how long the store has lagged behind the commit index, before watch_sickness()
+  // reads it. That lag grows with the time since the last update, so even an up-to-date store would otherwise appear to
+  // lag by one tick.
   note_catch_up(now);
   watch_sickness(log.oldest_write_age, process);
   watch_forks();

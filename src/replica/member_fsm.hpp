@@ -1,7 +1,7 @@
-// MemberFsm wraps a Replica with the policies of a member. It reacts to low log space, a stalled disk, a full volume,
-// expiring leases and the member's own sickness, and it produces log lines for the operator. It does no I/O: the
-// server's loop (runtime/replica_loop.hpp) and the simulator give it the same inputs and carry out the same effects.
-// Client requests and I/O completions go directly to replica().
+// MemberFsm wraps a Replica with the policies of a member. It reacts to low log space, a stalled disk, a full volume
+// and expiring leases, and to this member being slow or partitioned ("sick"). It also produces log lines for the
+// operator. It does no I/O: the server's loop (runtime/replica_loop.hpp) and the simulator give it the same inputs and
+// carry out the same effects. Client requests and I/O completions go directly to replica().
 #pragma once
 
 #include <memory>
@@ -27,8 +27,8 @@ struct LogStatus {
   // The number of segment files that exist. More may be added, up to the log's size budget.
   std::uint32_t segments = 0;
   std::uint32_t segments_free = 0;
-  // The current limit on the number of segments. It is the size budget, or the existing number while the disk has no
-  // space for more.
+  // The number of segment files that the log may have at present. Normally this follows from the log's size budget.
+  // While the disk has no space for another file, it equals `segments`.
   std::uint32_t segments_max = 0;
   bool is_full = false;
   base::Duration oldest_write_age{0};  // The age of the oldest log write that is still in flight.
@@ -53,7 +53,7 @@ struct VolumeStatus {
   std::uint64_t total_bytes = 0;
 };
 
-// The facts about this process that the SicknessFsm needs.
+// The facts about this process that are needed to detect whether this member is slow or partitioned (SicknessFsm).
 struct ProcessStatus {
   // True unless some member is known to run a version that does not support health reports (core::Pulse).
   bool takes_pulses = false;

@@ -42,9 +42,10 @@ struct StoredState {
 [[nodiscard]] core::Lineage lineage_at_start(const core::NodeStart& start, core::NodeId self);
 [[nodiscard]] core::EntryId end_of(const log::RecoveredLog& recovered);
 
-// A member that learns that its log lacks a committed entry saves that fact in a state file. Returns true if the file
-// should be updated to `missing`. Once the startup handshakes are over (`is_introduced`), a missing entry that this
-// member never acknowledged is ordinary replication lag, and is not saved.
+// Returns whether the state file that records a committed entry missing from this member's log should be updated to
+// `missing`. An entry that this member had acknowledged is always saved, because its disk has lost data. Any other
+// entry is saved only during the startup handshakes, while `is_introduced` is false. A running member lacks such
+// entries whenever it lags a little.
 [[nodiscard]] bool is_worth_noting(const std::optional<core::MissingEntry>& missing, bool is_introduced);
 
 }  // namespace whitewater::replica

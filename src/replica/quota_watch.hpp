@@ -17,13 +17,14 @@ namespace whitewater::replica {
 
 class QuotaWatch {
  public:
-  // Appends a log line to `lines` for each prefix whose fill level has changed since the last call.
+  // Appends a log line to `lines` for each key prefix that, since the last call, has come close to its quota, has
+  // reached it, or has room again.
   void look(const kv::QuotaTable& quotas, std::vector<base::LogLine>& lines);
 
  private:
   enum class Fill : std::uint8_t { roomy, near, reached };
 
-  std::map<std::string, Fill> told_;  // The fill level that was last logged for each key prefix.
+  std::map<std::string, Fill> told_;  // For each key prefix, how close to its quota it was when that was last logged.
 };
 
 }  // namespace whitewater::replica

@@ -83,8 +83,8 @@ base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accept
 }
 
 bool Replica::has_room_for_client(std::size_t command_bytes) const {
-  // A replica with a damaged or read-only store refuses every write in on_propose(). Report room, so that the client
-  // gets that error at once instead of waiting in a queue.
+  // A replica with a damaged or read-only store refuses every write in on_propose(). Return true, so that the write
+  // goes there and fails at once instead of waiting in the admission queue.
   if (is_store_damaged() || is_read_only_) return true;
   if (node_.committed() - store_->applied_index() > options_.apply_backlog_entries_max / 2) return false;
   return pending_.count() == 0 || (pending_.count() < options_.pending_proposals_max / 8 * 7 &&
@@ -248,9 +248,10 @@ void Replica::on_damage_found(base::Instant now, const std::string& sentence) {
 
 // Switches to serving only reads, because the cluster's only store is damaged and cannot apply further entries.
 //
-// Linearizable reads may ignore the unapplied entries only if none of them was acknowledged to a client. That is
-// certain once the store has applied an entry of the current term and the latest configuration. Older entries may have
-// been acknowledged by an earlier process or by a former member.
+// Linearizable reads may ignore the unapplied entries only if no client was told that one of them succeeded. This
+// process responds only after applying an entry, but an earlier process or a former member may have responded. That is
+// ruled out if the store has applied an entry of the current term and the latest configuration, because every later
+// entry was then handled by this process alone.
 void Replica::become_read_only(const std::string& damage) {
   store_->note_damage(damage);
   is_read_only_ = true;
@@ -477,9 +478,10 @@ void Replica::start_read_batch() {
   batches_.push_back({tag, now_, node_.term(), std::exchange(waiting_reads_, {})});
 }
 
-// Handles the response to a ReadIndex request. A successful response also confirms all batches that started earlier. A
-// refused batch is retried only after the retry interval, because a member that still believes in a deposed leader
-// would otherwise retry in a tight loop.
+// Handles the response to a ReadIndex request, which serves a whole batch of linearizable reads. A successful response
+// also confirms the reads of all earlier requests. After a refusal, the reads are retried only after
+// `read_retry_interval`, because a member that still believes in a deposed leader would otherwise retry in a tight
+// loop.
 void Replica::on_read_result(const core::ReadResult& result) {
   if (!result.index || batches_.empty() || result.tag > batches_.back().tag) return;
   for (; !batches_.empty() && batches_.front().tag <= result.tag; batches_.pop_front()) {
@@ -666,8 +668,9 @@ bool Replica::is_log_kept_for_follower() const {
   return node_.role() == core::Role::leader && node_.releasable_behind_healthy() < store_->durable_applied_index();
 }
 
-// Returns the latest time at which the replica needs its next tick. A timer for the next pipelined batch of reads is
-// set only if a ReadIndex round trip takes much longer than the pipeline interval.
+// Returns the latest time at which the replica needs its next tick. That is normally the Raft core's deadline. It is
+// earlier if reads are waiting and the leader is slow to answer, so that their ReadIndex request can be sent while an
+// earlier one is still in flight.
 base::Instant Replica::next_deadline() const {
   constexpr int intervals_min = 4;
   const bool is_far = last_batch_time_ > intervals_min * options_.node.pipeline_interval;

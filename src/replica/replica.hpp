@@ -47,7 +47,8 @@ struct ReplicaOptions {
   std::size_t slice_units = kv::WorkBudget::slice_units;
   kv::GroupLimits store_group = {};  // The limits on the size of one write to the store's backend.
   // Applied entries are batched for this long, or until there are enough of them, before they are written to the
-  // store's backend. Each write has an overhead equal to about ten records, and no client waits for it.
+  // store's backend. Batching pays because each backend write has a fixed cost, about that of writing ten records. It
+  // does not delay responses, which never wait for the backend.
   base::Duration store_delay{0};
 };
 
@@ -157,8 +158,8 @@ class Replica {
   void on_unsent(const std::vector<core::RequestId>& forwarded);
   void on_snapshot_started(core::NodeId peer, core::Index index) { node_.on_snapshot_started(peer, index); }
   void on_snapshot_sent(base::Instant now, core::NodeId peer, core::Index index);
-  // Returns true if a store that ends at this committed entry is worth installing, because it is ahead of the log or
-  // replaces a damaged store.
+  // Returns true if a snapshot whose last entry has this index and term should be installed. That is the case if this
+  // member's log lacks that committed entry, or if the snapshot can replace this member's damaged store.
   [[nodiscard]] bool can_install(core::Index index, core::Term term) const;
   // Replaces the current store with `store`, and returns the old one. `store` must be durable, and must be the store
   // that the next start would open. Call this only if can_install() returns true for `point`.
@@ -216,8 +217,8 @@ class Replica {
   [[nodiscard]] bool has_more() const { return are_requests_due_ || has_store_work(); }
   // Returns true if entries are ready to be applied or to be written to the store's backend.
   [[nodiscard]] bool has_store_work() const;
-  // Returns true if the last take_effects() deferred applying entries. The caller should then call it again without
-  // yielding to other tasks.
+  // Returns true if the last take_effects() deferred applying entries. The caller should then call take_effects() again
+  // without yielding to other tasks.
   [[nodiscard]] bool is_apply_put_off() const { return is_apply_put_off_; }
   // Returns the index up to which the log may discard entries. It covers only entries that this member has durably
   // applied. `pressure` determines whether entries are also kept for lagging members, which otherwise get a snapshot.
@@ -273,17 +274,19 @@ class Replica {
   };
   struct ConfirmedReads {
     core::Index index;
-    // The term of the leader that confirmed the reads. Applying an entry of a later term also completes them; see
-    // core::ReadResult.
+    // The term of the leader that supplied the read index `index`. A new leader may discard the entry at that index. So
+    // `reads` may also be served once an entry of a later term is applied, because everything committed in this term
+    // precedes it.
     core::Term term;
     std::vector<WaitingRead> reads;
   };
   struct DeferredMessages {
-    std::uint64_t token;  // The messages are sent once the Persist with this token is durable.
+    // Identifies the log write (core::Persist) that must be durable before `messages` may be sent.
+    std::uint64_t token;
     std::vector<core::Message> messages;
   };
-  // An entry that this leader appended for one of its own clients, and whose next StageTimes timestamp is not recorded
-  // yet.
+  // An entry that this leader has appended for one of its own clients. It is tracked for latency statistics
+  // (StageTimes), to record when it reaches the disk or a quorum.
   struct AwaitedEntry {
     core::Index index;
     Ticket ticket;
@@ -352,7 +355,8 @@ class Replica {
   core::Term applied_term_;       // The term of the last applied entry.
   core::NodeId forwarded_to_;     // The leader to which a proposal was last forwarded.
   std::uint64_t connection_ = 0;  // A counter that increases with each new connection to `forwarded_to_`.
-  // Proposals that were lost on connections with a lower number than this have already been proposed again.
+  // The value of `connection_` with which the last applied proposal of this member was forwarded to the leader.
+  // Proposals that were lost on earlier connections to the leader have already been retried.
   std::uint64_t settled_connection_ = 0;
   // The proposals that wait for a leader, in arrival order. They are proposed as soon as one is known.
   std::deque<Ticket> held_;

@@ -18,9 +18,9 @@ constexpr std::size_t bytes_per_timeout = 128UL << 10;
 // accept entries, and one of them must be fit to lead. Otherwise resigning would only stop reads, and interrupt any
 // snapshot that a follower is receiving.
 bool can_others_go_on(const core::Node& node, const SicknessFsm& sickness) {
-  // is_writing() judges a follower's disk by its periodic health reports. A follower with a damaged store may send
-  // none, because it may not know the other members. It can still vote and append entries, so it counts without that
-  // check.
+  // Determine which followers could accept entries from a new leader. is_writing() needs a follower's periodic health
+  // reports. A follower with a damaged store may send none, although it can still vote and append entries, so it is
+  // exempt from is_writing().
   const auto takes_entries = [&](core::NodeId id) {
     return id != node.id() && node.is_there(id) && !node.has_full_log(id) &&
            (sickness.is_writing(id) || !node.has_whole_store(id));

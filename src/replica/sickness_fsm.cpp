@@ -118,8 +118,9 @@ void SicknessFsm::send_round(const OwnState& own) {
                           .is_busy = own.is_busy,
                           .is_in_preferred_zone = own.is_in_preferred_zone};
   for (auto& [id, peer] : peers_) {
-    // Let the baseline round-trip time to this peer drift upwards, but not above the heartbeat interval. Operators must
-    // set that interval to at least the network's round-trip time, so a longer delay is never just distance.
+    // `usual` is the part of the round-trip time to this peer that is attributed to network distance. Let it drift
+    // upwards in case the route has become longer. Cap it at the heartbeat interval, which operators must set to at
+    // least the network's round-trip time.
     peer.usual = std::min(peer.usual + ageing, heartbeat_interval_);
     if (peer.unanswered_rounds++ == 0) peer.unanswered_since = now_;
     if (peer.samples.size() == samples_max) peer.samples.pop_front();
@@ -226,8 +227,8 @@ void SicknessFsm::take_cause(Symptom cause) {
     if (!base::row_of(symptom_).lingers || lasted >= recovery_timeouts * election_timeout_) symptom_ = cause;
     return;
   }
-  // A partition from the majority is reported without the usual delay, because the peers have already been silent for
-  // an election timeout.
+  // Most problems must last 1.5 election timeouts before they become this member's official state (`symptom_`). A
+  // partition from the majority does so at once, because detecting it has already taken an election timeout.
   const bool is_alone = cause == Symptom::cut_off && late_.empty();
   if (is_alone || symptom_ != Symptom::none || cause == Symptom::entries_lost || lasted >= election_timeout_ * 3 / 2)
     symptom_ = cause;

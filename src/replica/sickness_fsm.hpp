@@ -46,8 +46,8 @@ class SicknessFsm {
   // detect when that is fixed, so the member counts as sick for a fixed time. That time doubles if the problem recurs
   // soon.
   void on_resigned(base::Instant now);
-  // Suspends sickness detection and clears its state. It is called while any member runs a version that sends no health
-  // reports.
+  // Stops checking whether this member or its peers are slow or partitioned, and forgets all findings. It is called
+  // while any member runs a version that sends no health reports.
   void stop();
 
   // Returns when the next health reports (pulses) are due, or nullopt if there are no peers to monitor.
