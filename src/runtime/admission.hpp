@@ -43,9 +43,9 @@ class Admission {
   [[nodiscard]] bool is_flooded() const {
     return count_ > flood_requests_min + flood_requests_per_flow * turns_.flow_count();
   }
-  // Must be called for every client request, read or write, while is_flooded() is true. If the client has nothing in
-  // this queue, it is not part of the flood. The limit on requests in flight is then lowered, so that this client's
-  // requests do not queue behind the flood in the Raft log.
+  // Call this for every client request, read or write, while some client has many requests waiting (is_flooded()). If
+  // the client `flow` has none waiting, it is a low-volume client. The limit on requests in flight is then lowered.
+  // That shortens the backlog in the Raft log, behind which this client's requests would have to wait.
   void on_call(base::Flow flow, base::Instant now) {
     if (!turns_.has_flow(flow)) window_.on_modest_client(now);
   }
@@ -108,8 +108,8 @@ class Admission {
   }
 
   replica::AdmissionWindow window_;
-  // The size in bytes of all requests in flight, just after the last regular admission. It can exceed the limit
-  // `window_.size()` if that request was large.
+  // The size in bytes of all requests in flight, as of the last time that take() admitted a request while the limit
+  // `window_.size()` was not yet reached. One large request can push this value above the limit.
   std::size_t filled_to_ = 0;
   base::SharedCount count_;
   base::FairQueue turns_{turn_cost};

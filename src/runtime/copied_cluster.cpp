@@ -63,7 +63,9 @@ core::Configuration CopiedCluster::configuration(const core::Configuration& orig
 }
 
 core::Entry CopiedCluster::entry(core::Entry original) const {
-  original.request = {};  // No client of the new cluster waits for this entry.
+  // Clear the id of the client request that proposed the entry. That request was made to the original cluster, so
+  // nobody waits for it in the copy.
+  original.request = {};
   if (original.type != core::EntryType::configuration) return original;
   const auto decoded = core::decode_configuration(original.payload.view());
   WW_ASSERT_MSG(decoded.has_value(), "a configuration entry of the own log does not decode");

@@ -23,12 +23,12 @@ class CopiedCluster {
 
   [[nodiscard]] base::ClusterId cluster() const { return cluster_; }
   [[nodiscard]] base::NodeId node(base::NodeId original) const;
-  // Returns `original` with the member ids and addresses of the cluster that is formed from copied disks. If only the
-  // DNS domain has changed, each member keeps its host name in the new domain. Otherwise the old addresses could reach
-  // the original cluster, so unresolvable placeholders replace them until the new members have discovered each other.
+  // Translates a Raft configuration of the original cluster into the member ids and addresses of its copy. An address
+  // in the original's DNS domain keeps its host name and gets the copy's domain. Any other address might still lead to
+  // the original cluster, so an unresolvable placeholder replaces it until the members have discovered each other.
   [[nodiscard]] core::Configuration configuration(const core::Configuration& original) const;
-  // Returns the log entry `original` with the member ids and addresses of the cluster that is formed from copied disks.
-  // Only configuration entries change, because no other entry refers to members.
+  // Translates a log entry of the original cluster for use in a copy of that cluster, whose members have new ids and
+  // addresses. Only the payloads of configuration entries change, because no other payload refers to members.
   [[nodiscard]] core::Entry entry(core::Entry original) const;
   [[nodiscard]] core::HardState hard_state(core::HardState original) const;
 

@@ -43,8 +43,8 @@ void prepare_renaming(const log::DataDir& directory, const CopiedState& state, c
   write_log_beside(directory, new_log_dir(directory), options, to.hard_state(state.hard_state), state.applied, entries,
                    sink);
   if (const auto configuration = core::decode_configuration(store.configuration())) {
-    // The store's configuration may already contain the new member ids, if an earlier start crashed just after this
-    // step.
+    // Rewrite the configuration in the store with the member ids of the new cluster `to`. Skip that if an earlier start
+    // has already done it and then crashed, because the ids must not be translated twice.
     const bool is_renamed = configuration->contains(to.node(state.log.node));
     if (!is_renamed) store.rename_configuration(core::encode(to.configuration(*configuration)));
   }
@@ -63,9 +63,9 @@ bool finish_renaming(log::DataDir& directory) {
   }
   move_log_in(directory, new_log_dir(directory));
   directory.become(base::NodeId(node), base::ClusterId(cluster));
-  // Delete what this member knows about the cluster that its data was copied from, before removing the file that makes
-  // a restart repeat these steps. In the other order, a crash could leave the member waiting for entries that only the
-  // original cluster has.
+  // Delete what this member knows about the cluster that its data was copied from. Do so before removing the file
+  // `plan_name`, because a restart runs this function again only while that file exists. In the other order, a crash
+  // could leave the member waiting for entries that only the original cluster has.
   MemberNotes(directory.path()).forget_members();
   remove_whole(directory.path(), plan_name);
   fs::remove_all(new_log_dir(directory));

@@ -22,8 +22,9 @@ struct CopiedState {
   const std::deque<core::Entry>& entries;
 };
 
-// Writes a new log with the new cluster's ids, converts the configuration in the store, and records the remaining steps
-// in a file for finish_renaming(). The old log is not modified.
+// Starts to give a copied data directory the member and cluster ids of the new cluster `to`. It writes a second log
+// with the new ids, and replaces the ids in the store's Raft configuration. It then leaves a marker file, which tells
+// finish_renaming() to swap the logs. The old log is not modified.
 void prepare_renaming(const log::DataDir& directory, const CopiedState& state, const CopiedCluster& to,
                       kv::Store& store, base::LogSink& sink);
 // Replaces the old log with the one from prepare_renaming(), and gives the data directory its new member and cluster

@@ -129,7 +129,8 @@ bool finish_log_rewrite(const log::DataDir& directory) {
   const std::string dir = directory.log_dir();
   const auto found = log::list_segments(dir);
   const bool is_committed = found.contains(removing_mark) || found.contains(moving_mark);
-  // The marker file that was found may not be durable yet, so sync it before acting on it.
+  // A marker file shows that the new log is complete and must replace the old one. The marker may not be durable yet,
+  // so sync the directory before deleting any of the old log.
   if (is_committed) sync_directory(dir);
   if (found.contains(removing_mark)) {
     remove_old_log(directory);

@@ -18,10 +18,12 @@ struct NoRoomForLog : base::FatalError {
   explicit NoRoomForLog(const base::FatalError& cause) : FatalError(cause) {}
 };
 
-// Replaces the log with one that holds `hard_state` and `entries`. `base` is the index and term of the entry before the
-// first. The new log keeps the old segment size, and uses the size in `options` only if no old file records one. If the
-// volume is short of space, the segment files in `spare_slots` (log::spare_slots) are first truncated to their first
-// blocks. Earlier versions refuse to open the directory while the files are being swapped.
+// Replaces the Raft log with one that holds `hard_state` and `entries`. `base` is the index and term of the entry that
+// precedes `entries`. The new log keeps the old log's segment size if that is still known, and otherwise uses the size
+// in `options`.
+//
+// `spare_slots` lists old segment files whose entries are not needed. They are truncated first if the volume is short
+// of space. If a crash leaves a mix of old and new files, earlier Whitewater versions refuse to start.
 void rewrite_log(const log::DataDir& directory, log::LogOptions options, core::HardState hard_state, core::TermRun base,
                  const std::deque<core::Entry>& entries, base::LogSink& sink,
                  const std::vector<log::Slot>& spare_slots = {});

@@ -58,8 +58,8 @@ std::optional<core::MissingEntry> decode_missing(std::string_view text) {
   std::uint64_t index = 0;
   std::uint64_t term = 0;
   std::string kind;
-  // Only the first line of the file is read. Versions 1.2 to 1.4 also wrote a second line, and put index 0 into the
-  // first if they needed only the second. So index 0 means that the log lacks no entry.
+  // The state file `missing` names a committed entry that this member's log lacks. Versions 1.2 to 1.4 also kept other
+  // data in a second line, which is ignored here. They wrote index 0 in the first line if no entry was missing.
   if (!(in >> index >> term >> kind) || index == 0) return std::nullopt;
   return core::MissingEntry{{core::Index(index), core::Term(term)}, kind == "acknowledged"};
 }
@@ -141,8 +141,8 @@ std::function<bool()> MemberNotes::begin_storing(std::vector<core::Acknowledged>
 }
 
 void MemberNotes::end_storing(bool is_written) {
-  // After a failed write the content of the files is unknown, so files() omits them from the scrub's checks until a
-  // later write succeeds.
+  // After a failed write, the content of the state files `acknowledged` and `lineage` is unknown. `is_store_failed_`
+  // then keeps the background check for disk damage (the scrub) from verifying them, until a later write succeeds.
   std::tie(acknowledged_, lineage_) = std::move(being_stored_.value());
   is_store_failed_ = !is_written;
   being_stored_.reset();

@@ -1,8 +1,13 @@
-// MemberNotes persists what a member knows about its cluster outside the log and the store: the last entry that each
-// member has acknowledged, a committed entry that its own log lacks, a summary of that log's terms (its lineage), where
-// its data last ran, and whether the data is a copy. These are small files in the data directory, which earlier
-// versions ignore. The server owns the object, and it runs on the replica's thread. It only stores data and makes no
-// decisions.
+// MemberNotes keeps small state files in the data directory, next to the log and the store. They record:
+// - the last entry that each member has acknowledged;
+// - an entry that is known to be committed but is missing from this member's log, if there is one;
+// - a summary of the terms in this member's log (its lineage);
+// - the host and Kubernetes namespace in which this data directory was last used;
+// - whether the directory is a copy of another member's;
+// - whether the cluster rejects plaintext connections between members.
+//
+// Earlier versions ignore these files. The server owns the object, and it runs on the replica's thread. It only stores
+// data and makes no decisions.
 #pragma once
 
 #include <functional>
@@ -24,13 +29,13 @@ struct Place {
   bool operator==(const Place&) const = default;
 };
 
-// Records whether the cluster is "closed", which means that it rejects plaintext connections between members. The store
-// has this flag too, but reaches the disk later, and a new member learns the flag from its peers first.
+// A state file that records whether the cluster is "closed", which means that it rejects plaintext connections between
+// members. The store holds the same setting, but may not have flushed it before a restart. Also, a new member learns
+// the setting from its peers before its store has it.
 struct ClosureNote {
   base::ClusterId cluster{};
   bool is_closed = false;
-  // The log index as of which the cluster is known to reject or accept plaintext peers (`is_closed`), or zero if
-  // nothing is known.
+  // The log index at which `is_closed` is known to have been the cluster's setting, or zero if the setting is unknown.
   base::Index as_of{};
   // If an operator has re-enabled plaintext between members, the cluster does not disable it automatically before this
   // time.
@@ -66,8 +71,8 @@ class MemberNotes {
   [[nodiscard]] const std::optional<core::MissingEntry>& missing() const { return missing_; }
   [[nodiscard]] const std::optional<Place>& place() const { return place_; }
   [[nodiscard]] const ClosureNote& closure() const { return closure_; }
-  // Returns the stored summary of the terms in this member's log. The result is empty if it was recorded in a cluster
-  // other than `cluster`.
+  // Returns the saved summary of which terms this member's log has held, which is used to detect diverged logs. Returns
+  // an empty summary if the saved one belongs to a cluster other than `cluster`.
   [[nodiscard]] core::Lineage lineage(base::ClusterId cluster) const;
   // Returns true if this data directory was copied from another member that is still running, as a peer has reported.
   [[nodiscard]] bool is_copy() const { return is_copy_; }

@@ -7,8 +7,8 @@
 
 namespace whitewater::runtime {
 
-// The request file, which the command creates and the member removes. It has no content, because the member may run as
-// another user and be unable to read it.
+// `whitewater force-new-cluster` creates this file to ask the running member to become a single-member cluster, and the
+// member removes it. The file is empty, because the member may run as another user and lack permission to read it.
 inline constexpr const char* new_cluster_request_name = "force-new-cluster.request";
 // The response file, which the member writes. It contains either `new_cluster_done` followed by a report, or the reason
 // for a refusal.

@@ -106,8 +106,9 @@ void RepairNotes::note_guarded(bool is_guarded) { note_flag(guarded_name, is_gua
 
 void RepairNotes::note_doubts_majority(bool doubts) { note_flag(restored_majority_name, doubts_majority_, doubts); }
 
-// Returns the state files that the scrub verifies, and restores if they are damaged or missing. The file `repairs` is
-// left out. An operator deletes it to reset a disk's repair count, and the scrub would bring it back.
+// Returns the names and expected contents of this object's state files. The background check for disk damage (the
+// scrub) rewrites any of them that is damaged or missing. The file `repairs` is not listed, because an operator deletes
+// it to reset the repair count.
 std::vector<SmallFile> RepairNotes::files() const {
   std::vector<SmallFile> files;
   if (!difference_.empty()) files.push_back({differs_name, sealed(difference_)});

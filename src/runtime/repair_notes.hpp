@@ -16,14 +16,15 @@ namespace whitewater::runtime {
 inline constexpr std::size_t noted_repairs_max = 1000;
 
 struct PassNote {
-  // The time at which this check (the scrub, or the comparison with other members' stores) last finished a complete run
-  // over the data. Until then, it is the time at which the first run began.
+  // The time at which a background check (the scrub, or the comparison with other members' stores) last finished
+  // reading all data. While `has_ever_ended` is false, this is the time at which the check first began.
   std::int64_t ended_unix_s = 0;
   bool has_ever_ended = false;
   bool is_running = false;
   std::uint64_t done_bytes = 0;
-  // `major` and `minor` hold the position at which an interrupted check of the data resumes after a restart. The scrub
-  // stores a file and an offset in them, and the comparison with other members' stores a record id.
+  // `major` and `minor` hold the position at which an interrupted check of the data resumes after a restart. For the
+  // scrub, they are a file and an offset. For the comparison with other members' stores, they are the two parts of a
+  // record id.
   std::uint64_t major = 0;
   std::uint64_t minor = 0;
   bool operator==(const PassNote&) const = default;
@@ -49,14 +50,15 @@ class RepairNotes {
   [[nodiscard]] const std::optional<PassNotes>& passes() const { return passes_; }
   // Returns true if auth was enabled when the store was last intact.
   [[nodiscard]] bool is_guarded() const { return is_guarded_; }
-  // Returns true if a majority of the disks was restored from older copies, so that this member must not trust the
-  // majority's data over its own. See repair::ComparisonFsm::doubts_majority().
+  // Returns true if this member has found that most members were restored from old backups of their disks. Their data
+  // may then be out of date, so this member must not replace its store with theirs. See
+  // repair::ComparisonFsm::doubts_majority().
   [[nodiscard]] bool doubts_majority() const { return doubts_majority_; }
   [[nodiscard]] std::vector<SmallFile> files() const;
 
-  // The following functions save their arguments in state files and ignore write errors, so an update may be lost on a
-  // full volume. If the note that this store differs from the majority's is lost, the next comparison between the
-  // members finds the difference again.
+  // The following functions save their arguments in state files. They ignore write errors, so an update may be lost on
+  // a full volume. That is safe even for note_difference(), because the members compare their stores regularly and
+  // would find the difference again.
   void note_repair(std::int64_t unix_s, const std::string& damage);
   void note_difference(const std::string& store_folder, const std::string& sentence);
   void forget_difference();

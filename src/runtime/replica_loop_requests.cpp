@@ -67,8 +67,8 @@ void ReplicaLoop::tell_cancelled_writes() {
   if (!cancelled_writes_.empty()) fsm_.replica().on_cancelled(std::exchange(cancelled_writes_, {}));
 }
 
-// Returns the total cost of the writes in flight. It uses the replica's counters, which include requests whose clients
-// have given up.
+// Returns the size in bytes of all writes in flight, plus a fixed overhead for each. It includes writes whose clients
+// have given up, because the replica still processes them.
 std::size_t ReplicaLoop::writes_under_way() const {
   return replica().pending_bytes() + replica().pending_proposals() * replica::AdmissionWindow::request_cost;
 }

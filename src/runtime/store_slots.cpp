@@ -127,9 +127,9 @@ void StoreSlots::read_record() {
 
 // Finds the store's directory when `store.current`, the file that names it, is lost or damaged.
 //
-// That file also holds the last index of the installed snapshot. Without that index, a log that ends before the store's
-// state looks truncated, even if a crash only interrupted its reset after a snapshot. So the server may refuse a start
-// that would be safe.
+// That file also records that the store came from a snapshot, and this fact cannot be recovered. If a crash happened
+// right after a snapshot was installed, the log still ends before the store's last entry. The server then mistakes that
+// harmless state for a log that has lost entries, and may refuse to start.
 void StoreSlots::do_without_record(const std::string& problem) {
   const auto folders = folders_with_files(data_dir_);
   if (folders.size() != 1) {

@@ -1,13 +1,15 @@
 // StoreSlots tracks which subdirectory of the data directory holds the store. A snapshot is installed into a new
-// directory next to the old one, and a small record file that names the new directory commits the switch. The old store
-// is the valid one until that record is durable.
+// directory next to the old one. Writing the new directory's name to the file `store.current` commits the switch, and
+// the old store is the valid one until that file is durable.
 //
-// The record also holds the snapshot's last index and term. The log is reset to that point only a moment later, and a
-// crash in between must be distinguishable from a lost log. The server owns the object. It blocks only during a switch,
-// for one or two syncs.
+// The log is reset to continue after the snapshot only once the switch is committed. After a crash in between, the log
+// ends before the store's last entry, just like a log that has lost entries. `store.current` also holds the snapshot's
+// last index and term, so that the next start can tell the two cases apart.
 //
-// If the record is lost or damaged and only one directory contains files, that directory is the store. This is safe
-// because a replaced directory is removed only after the record is durable.
+// If `store.current` is lost or damaged and only one directory contains files, that directory is the store. This is
+// safe because a replaced directory is removed only after the switch is durable.
+//
+// The server owns the StoreSlots. Its functions block only during a switch, for one or two syncs.
 #pragma once
 
 #include <optional>
