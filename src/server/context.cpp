@@ -54,7 +54,9 @@ kv::RocksdbOptions store_options(Context& context) {
   options.on_repair = [&context](const std::string& what) { context.sink.warn("store", what); };
   // Log the progress of a slow store opening every five seconds, because operators delete a pod that seems to hang.
   base::LineLimiter lines(1, base::seconds(5));
-  (void)lines.take(net::now(), {});  // Use up the first permit, so that a quick start logs no progress line.
+  // The rate limiter would allow one log line at once. Consume that allowance, so that a store that opens quickly logs
+  // no progress.
+  (void)lines.take(net::now(), {});
   options.on_reading = [&context, lines](kv::Revision reached, kv::Revision last) mutable {
     if (!lines.take(net::now(), {})) return;
     context.sink.info(

@@ -67,9 +67,9 @@ void put_etcd_folder_away(const std::string& data_dir) {
   const std::string kept = data_dir + "/" + log::imported_folder_name;
   runtime::write_whole(data_dir, log::imported_folder_name, guard_text);
   if (::renameat2(AT_FDCWD, folder.c_str(), AT_FDCWD, kept.c_str(), RENAME_EXCHANGE) != 0) {
-    // Some file systems cannot swap two names atomically. Instead, delete the prepared file, rename etcd's folder, and
-    // write the file that blocks etcd in the folder's place. If a crash loses the last step, the next start writes that
-    // file.
+    // This file system cannot swap two names atomically, so use separate steps. Delete the file just written at `kept`,
+    // rename etcd's folder `member` to `kept`, and write a regular file named `member` so that etcd cannot start here.
+    // If a crash prevents the last step, the next start writes that file.
     ::unlink(kept.c_str());
     if (::rename(folder.c_str(), kept.c_str()) != 0) {
       throw base::FatalError(base::ExitCode::disk, "cannot rename " + folder + ": " + std::strerror(errno));
@@ -81,7 +81,8 @@ void put_etcd_folder_away(const std::string& data_dir) {
 }
 
 void keep_etcd_out(const std::string& data_dir, base::LogSink& sink) {
-  // An earlier version has left etcd's folder in place, and the startup code has already logged a warning about it.
+  // The file `member` cannot be created while etcd's data folder of the same name exists. That folder can remain after
+  // an import by an earlier Whitewater version, and the startup code has already warned about it.
   if (log::holds_etcd_data(data_dir)) return;
   const std::string guard = data_dir + "/" + log::etcd_folder_name;
   const std::string note = data_dir + "/" + log::without_etcd_name;

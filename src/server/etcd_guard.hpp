@@ -16,8 +16,9 @@ namespace whitewater::server {
 // Renames etcd's folder `member` to `member.imported`, and puts a regular file in its place so that etcd cannot start
 // in `data_dir`. It is safe to call again after a crash. Throws FatalError on failure.
 void put_etcd_folder_away(const std::string& data_dir);
-// Creates the guard file `member` if it is missing. Call this at every start. A failure only logs a warning, because a
-// member must be able to start on a full volume.
+// Keeps a real etcd from starting in `data_dir`, by creating a regular file named `member` where etcd expects its
+// folder. Call this at every start. A failure only logs a warning, because a member must be able to start on a full
+// volume.
 void keep_etcd_out(const std::string& data_dir, base::LogSink& sink);
 
 }  // namespace whitewater::server

@@ -24,11 +24,11 @@ void put_away_and_tell(const std::string& data_dir, base::LogSink& sink) {
 }
 
 // Imports etcd's data in three crash-safe steps:
-// 1. Write the store and the fingerprint of etcd's files while the marker `restoring` exists. After a crash here, the
-//    import starts over.
+// 1. Write the store and the fingerprint of etcd's files while the marker file `restoring` exists. After a crash here,
+//    the import starts over.
 // 2. Remove `restoring`. After a crash from here on, finish_import() completes the import.
-// 3. Rename etcd's folder. Until then etcd's files are still current, because this member starts serving only
-//    afterwards.
+// 3. Rename etcd's folder `member`, so that etcd cannot start on it. This member accepts writes only after this step,
+//    so an etcd that is started earlier does not serve stale data.
 void import_etcd(const std::string& data_dir, base::LogSink& sink) {
   const backup::EtcdDirectory etcd(data_dir);
   if (const std::string obstacle = obstacle_to_putting_away(data_dir); !obstacle.empty()) {
@@ -71,8 +71,9 @@ void import_etcd(const std::string& data_dir, base::LogSink& sink) {
   put_away_and_tell(data_dir, sink);
 }
 
-// Completes an import whose data is written but which has not renamed etcd's folder yet. That state is left by a crash,
-// or by an import with an earlier version.
+// Does the last step of an import from etcd: it renames etcd's data folder `member`, so that etcd cannot start on stale
+// data. The step is still due if the import crashed before it, or was done by an earlier Whitewater version that lacked
+// it.
 void finish_import(const std::string& data_dir, base::LogSink& sink) {
   const base::UniqueFd lock = backup::lock_folder(data_dir);
   if (!lock.is_open()) return;  // If the directory cannot be locked, the later attempt to open it reports the error.
@@ -90,8 +91,9 @@ void finish_import(const std::string& data_dir, base::LogSink& sink) {
     put_away_and_tell(data_dir, sink);
   } catch (const base::FatalError& error) {
     if (!log::has_been_member(data_dir)) throw;
-    // An earlier version imported this data and left etcd's folder in place, and the member has run like that since.
-    // Failing to rename the folder now, for example on a full volume, makes nothing worse, so only warn.
+    // etcd's data folder could not be renamed, so an etcd that is started here would serve stale data. But this member
+    // has run with that folder in place before, because an earlier Whitewater version did the import. The risk is not
+    // new, so only warn.
     sink.warn("server", data_dir + "/member is stale, and an etcd that is started here would serve it: " +
                             error.what() + ". Move that folder away, and restart this member");
   }

@@ -64,8 +64,8 @@ int report_end(const base::FatalError& error, ProcessLogSink& sink) {
 }
 
 int end_with_last_lines(int code, ProcessLogSink& sink) {
-  // If the log could not be flushed, skip the normal exit, in which the C library would block on the stalled file
-  // again.
+  // If the last log messages cannot be written in time, their output file or pipe is stalled. Exit immediately then,
+  // because a normal exit flushes the C library's streams and would hang on that output.
   if (!sink.flush(last_lines_time)) std::_Exit(code);
   return code;
 }

@@ -59,8 +59,8 @@ void write_forcing(const Disk& disk, const kv::Store& store, core::Index last) {
                                    random(), random(), report));
 }
 
-// Returns the index of the last log entry that the new cluster keeps. Of a damaged log, it keeps the entries that
-// follow the store's state without a gap.
+// Returns the index of the last log entry that survives a force-new-cluster. If the log is damaged, only an unbroken
+// run of intact entries after the store's applied index survives.
 core::Index last_kept(const Disk& disk) {
   return disk.damaged_log ? disk.damaged_log->salvage.rest_upto() : disk.recovered.last_index;
 }
@@ -81,9 +81,9 @@ void begin_return(const Disk& disk, const std::string& archive, base::LogSink& s
   runtime::plan_return(data_dir_of(disk), archive);
 }
 
-// A removed member that rejoins archives its old data, and force-new-cluster can move that archive back into the data
-// directory. If that has just happened, this function starts forming the new cluster from that data, or reports that it
-// is unusable. Otherwise it does nothing.
+// Continues a force-new-cluster that has just moved a removed member's data from its archive folder back into the data
+// directory. If the data is intact, this records on disk that the new cluster is to be formed from it. If not, it
+// writes a refusal for the operator. It does nothing if no data was moved back.
 void follow_return(const Disk& disk) {
   if (!runtime::is_returning(data_dir_of(disk))) return;
   if (disk.damaged_store || !holds_a_cluster(disk)) {
@@ -156,9 +156,9 @@ net::Awaitable<void> ask_for_leader(Peering* peering, base::HostPort address, st
   if (counts && other.cluster.has_leader && !other.members.empty()) *witness = other.name;
 }
 
-// Polls the peers until `until`, on behalf of a member outside the configuration. Returns the reason to refuse
-// force-new-cluster if a peer has a leader, and otherwise an empty string. A forced cluster would take clients away
-// from the working one.
+// Returns the reason to refuse force-new-cluster if any peer reports a leader before `until`, and otherwise an empty
+// string. This member has to ask its peers because it is not in the Raft configuration, so no leader contacts it. A
+// leader means that the cluster still works, and a second cluster would take clients away from it.
 net::Awaitable<std::string> refusal_for_outsider(Peering* peering, base::Instant until) {
   std::string witness;
   while (true) {
@@ -181,9 +181,9 @@ bool holds_data(const Peering& peering) {
   return peering.disk.damaged_log || (is_removed(peering.disk) && holds_entries(peering.disk));
 }
 
-// Returns the folder from which force-new-cluster should take its data if this member is empty. That is the folder in
-// which the data directory's previous member was archived after its removal. Returns an empty string if this member has
-// data of its own, or if there is no such folder.
+// A member that rejoins after its removal first moves its old data into an archive folder. Returns that folder if this
+// member is still empty, so that force-new-cluster can use the old data. Otherwise, or if there is no such folder,
+// returns an empty string.
 std::string archive_to_force(const Peering& peering) {
   const bool is_empty = peering.member ? !holds_data(peering) : !holds_entries(peering.disk);
   return is_empty ? runtime::archive_of_removed(data_dir_of(peering.disk)) : "";
@@ -256,7 +256,8 @@ std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options
     meta.founded_at =
         static_cast<std::uint32_t>(std::chrono::system_clock::to_time_t(std::chrono::system_clock::now()));
     meta.is_rebuilt = true;
-    // The old cluster may have removed this member, but it is a member of the new one.
+    // force-new-cluster also works on a member that had been removed from its cluster. Clear that state, because this
+    // member is now the only member of its own cluster.
     meta.state = founding::MemberState::member;
     disk.identity->store(meta);
     disk.identity->store_leaving("");

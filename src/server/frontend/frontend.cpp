@@ -201,8 +201,8 @@ net::Awaitable<void> Frontend::keep_channels_away() {
     Hold wanted = services_.answers_only_operators() ? Hold::all_but_questions : Hold::all;
     if (services_.guard().serves_clients()) wanted = Hold::none;
     if (wanted == hold) continue;
-    // When this member stops serving, tell its connected clients to reconnect. Their new connections to it then stall
-    // in the handshake, so they send their calls to other members.
+    // When this member stops serving, tell its connected clients to reconnect. set_hold() below delays the handshake of
+    // their new connections to this member, so they send their calls to other members.
     const bool sends_away = hold == Hold::none && has_ended_streams && !is_draining_;
     if (wanted == Hold::none) context_.reconnects.end_all(net::now());
     hold = wanted;
@@ -272,13 +272,15 @@ net::Awaitable<bool> Frontend::finish_requests(base::Duration limit, std::size_t
                                                std::function<void()> end_waits) {
   const base::Instant give_up = net::now() + limit;
   listener_->stop_accepting();
-  // Wait up to 250 ms before closing idle connections. A busy client sends another request in that time, and the
-  // response tells it to disconnect. So only connections that are really idle are closed.
+  // Wait up to 250 ms before closing idle connections. A busy client sends another request in that time. This member is
+  // shutting down, so its response tells the client to disconnect, and only connections that are really idle are left
+  // to close.
   (void)co_await net::with_timeout(wait_answered(staying), std::min<base::Duration>(limit, last_answer_time));
   at_all_servers([](ClientServers& servers) { servers.http.end_idle(); });
   end_waits();
   // Wait briefly for connections that have sent nothing yet, and then close them. No request may start after this
-  // function returns, because a removed member gets no results for the proposals that it forwards.
+  // function returns, because the shutdown may next remove this member from the cluster. It would then never learn the
+  // results of writes that it forwards to the leader.
   const base::Instant heard_by = net::now() + std::min<base::Duration>(limit / 2, first_request_time);
   while (listener_->has_silent() && net::now() < heard_by) co_await net::sleep_for(silence_poll_interval);
   listener_->end_silent();

@@ -23,9 +23,9 @@ net::Awaitable<void> IndexRoom::divide() {
   Context& context = peering_.context;
   runtime::ReplicaLoop& replica = peering_.member->replica;
   while (true) {
-    // Client connections borrow memory from the key index only if they need more than their guaranteed
-    // `pool_bytes_min`. Otherwise skip modest_bytes(), which iterates over all connections and only serves to size that
-    // loan.
+    // If client connections need a larger memory pool than the guaranteed `pool_bytes_min`, the key index's limit may
+    // have to be lowered for them. Only then does divide_memory() need modest_bytes(), the memory held by small
+    // connections. Avoid that call otherwise, because it iterates over all connections.
     const bool may_need_loan =
         options::pool_for_connections(context.budget, context.clients.held_bytes()) > context.budget.pool_bytes_min;
     division_ = options::divide_memory(context.budget, division_, replica.store().index_bytes(),

@@ -1,9 +1,9 @@
-// IndexRoom divides the memory between the key index and the pool for client connections as both grow. Parts owns this
+// IndexRoom divides memory between the store's key index and the client connections as both grow. Parts owns this
 // object, and it runs on the replica's thread.
 //
-// Connections can borrow from the index's budget, so one member's index can be full while the others still have room.
-// That member must still apply every write that the others accept, and could make room only by closing connections. So
-// it asks them to refuse writes too.
+// Connections may use memory that is meant for the key index. So the index can be full on a member with many
+// connections while it still has room on the others. That member must apply every write that the others accept, and
+// could make room only by closing connections. To avoid that, it asks the other members to refuse writes too.
 #pragma once
 
 #include <string>
@@ -20,8 +20,8 @@ class IndexRoom {
   explicit IndexRoom(Peering& peering);
 
   // divide() periodically redistributes memory between the key index and the client connections. tell_others() asks the
-  // other members to refuse writes while connections leave the index no room to grow. Both tasks need a replica, and
-  // run until they are cancelled.
+  // other members to refuse writes while this member's key index is full because connections use part of its memory.
+  // Start both only once the member's replica is running. They run until they are cancelled.
   net::Awaitable<void> divide();
   net::Awaitable<void> tell_others();
   // Handles rpc::index_full, by which another member reports that its key index is full.
