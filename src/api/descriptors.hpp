@@ -72,8 +72,8 @@ struct Method {
   bool takes_stream = false;   // Whether the client may send a stream of messages.
   bool gives_stream = false;   // Whether the server may send a stream of messages.
   bool may_wait_long = false;  // Whether a call may wait for other clients without a time limit.
-  // Whether this is the login method. An overloaded member rejects it with a retryable error, because etcd's Go client
-  // gives up a watch for good if the login for it fails with one of etcd's own errors.
+  // Whether this is the login method. An overloaded member rejects a login with a generic retryable error instead of
+  // one that etcd defines. After an etcd-defined login error, etcd's Go client would abandon its watch for good.
   bool is_login = false;
   std::size_t index = 0;  // The position of this method in methods().
 };

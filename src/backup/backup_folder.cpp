@@ -94,8 +94,8 @@ Cursor BackupFolder::recover() {
   return end;
 }
 
-// Checks that no other process has changed the open file. This must happen before each write, because the write would
-// hide such a change.
+// Checks that no other process has changed the file that this backup is appending to. Call it before each write,
+// because the write would hide such a change.
 void BackupFolder::check_open_file() const {
   const auto known = stamps_.find(open_name_.name());
   const auto found = stamp_of(path_of(open_name_));
@@ -116,9 +116,8 @@ void BackupFolder::append(Time now, const Increment& increment, std::string_view
     open_->append(frame_increment(now, encoded));
     if (!increment.has_more) open_->sync();
   } catch (const base::FatalError&) {
-    // Record the file's new size and modification time, because the failed write may have appended some bytes.
-    // Otherwise check_untouched() would blame another process for them, and would refuse to let expired files be
-    // deleted.
+    // The failed write may have appended some bytes, so record the file's new size and modification time. Otherwise
+    // check_untouched() would report those bytes as a change by another process.
     note(open_name_);
     throw;
   }
@@ -144,8 +143,9 @@ void BackupFolder::add_full(OutputFile& part, const BackupFile& full) {
   note(full);
 }
 
-// Moves the backup files of the cluster `end.cluster` into a subfolder, oldest first. If the process stops halfway, the
-// newest file is still in place, so the next start sees the same `end` and moves the remaining files.
+// Moves the backup files of the cluster `end.cluster` into a subfolder. The newest file moves last, because the
+// subfolder is named after the position at which that file ends. A restart halfway thus moves the remaining files into
+// the same subfolder.
 std::string BackupFolder::set_aside(const Cursor& end) {
   std::string aside = directory_.name() + "/" + aside_name(end);
   (void)lock_folder(aside);

@@ -42,8 +42,8 @@ class BackupFolder {
   // Appends a batch of changes to the backup's current `.open` file, which is created if necessary. `encoded` must be
   // the encoding of `increment`. The batch is durable on return, unless `increment.has_more` is set.
   void append(Time now, const Increment& increment, std::string_view encoded);
-  // Closes the open file if it has reached its age or size limit. A program that copies the folder can use only closed
-  // files.
+  // Finishes the file that the backup is appending to, if that file has reached its age or size limit. A finished file
+  // never changes, so other programs can safely copy it.
   void maybe_close(Time now);
   void close();
   void add_full(OutputFile& part, const BackupFile& full);

@@ -26,8 +26,8 @@ std::optional<BoltMeta> meta_at(const Input& file, std::uint64_t offset) {
   return is_usable ? meta : std::nullopt;
 }
 
-// Returns the valid meta record with the higher transaction id. The offset of the second record is the page size, which
-// only a meta record states. If the first record is torn, each possible page size is therefore tried.
+// Returns the newer of a bbolt file's two meta records, ignoring a damaged one. The second record is at the start of
+// the second page. If the first record is damaged, the page size is unknown, so every possible size is tried.
 std::optional<BoltMeta> newest_meta(const Input& file) {
   const auto first = meta_at(file, 0);
   if (first) {

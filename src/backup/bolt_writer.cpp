@@ -8,8 +8,8 @@
 namespace whitewater::backup {
 namespace {
 
-// A leaf is written once it reaches this size, so it spans several pages. With single-page leaves, values of 2 KiB
-// would double the size of the file.
+// A B+tree leaf is written once it reaches this size, which spans several pages. A single 4 KiB page would hold only
+// one 2 KiB value, and half of the file would be padding.
 constexpr std::size_t leaf_bytes_min = 32UL << 10;
 // The number of children of a full branch. With etcd's revisions as keys, this many fit into one page.
 constexpr std::size_t branch_children = 112;
@@ -69,8 +69,9 @@ void BoltWriter::write_leaf() {
   add_child(0, std::move(leaf));
 }
 
-// Adds a page to a level, and writes a branch when enough pages have accumulated. Some children are always held back,
-// so that the last branch of the level has the minimum number.
+// Adds `child` to the nodes of B+tree level `level` that have no parent yet. Once there are enough of them, it writes a
+// branch node as their parent. It holds back `branch_children_min` nodes, so that the level's last branch never has too
+// few children.
 void BoltWriter::add_child(std::size_t level, Child child) {
   if (levels_.size() == level) levels_.emplace_back();
   levels_[level].push_back(std::move(child));

@@ -188,9 +188,9 @@ std::vector<BackupFile> Catalog::changes_after(const BackupFile& full) const {
   std::vector<BackupFile> changes;
   for (const BackupFile& file : files_) {
     if (file.kind == BackupFile::Kind::full || file.at.cluster != full.at.cluster) continue;
-    // If this file of changes begins before the snapshot `full`, the earlier files are not needed. The revision
-    // comparison is strict because file names are rounded down. A file named after the snapshot's revision R may begin
-    // partway through R+1, and an earlier file then holds the start of R+1.
+    // If this file of changes begins before the snapshot `full`, the earlier files are not needed. Equal revisions are
+    // not enough, because `file.at` is only the last complete revision before the file. The file may begin partway
+    // through the next revision, whose start is then in an earlier file.
     if (file.at.revision() < full.at.revision() && file.at.index <= full.at.index) changes.clear();
     changes.push_back(file);
   }
@@ -223,8 +223,8 @@ std::vector<BackupFile> Catalog::expired(const Retention& retention) const {
                            current_fulls.size() >= retention.fulls_min;
     const std::vector<BackupFile> all = fulls(cluster);
     if (is_passed && last(cluster).time < keep_since) continue;
-    // Only the snapshots of the cluster `current` are verified. Of every other cluster in the backup folder, keep at
-    // least two snapshots, in case the newest one is damaged.
+    // Keep at least two snapshots of each cluster except `current`. Their snapshots are not verified, so the newest one
+    // may be damaged.
     const std::size_t count_min = std::max(retention.fulls_min, cluster == current ? from_verified_on : 2);
     const auto kept = std::span(all).subspan(first_to_keep(all, keep_since, count_min));
     std::ranges::copy(changes_after(kept.front()), std::back_inserter(needed));

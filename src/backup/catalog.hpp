@@ -20,8 +20,8 @@ struct BackupFile {
   enum class Kind : std::uint8_t { full, changes, open };
   Kind kind = Kind::full;
   Time time;
-  // The position in the cluster's history at which this backup file was taken (for a snapshot) or begins (for a file of
-  // changes). It is parsed from the file name, so it is always rounded down to a complete revision.
+  // The position in the cluster's history at which this snapshot was taken, or at which this file of changes begins. It
+  // is rounded down to a complete revision, because a file name cannot express a position inside a revision.
   Cursor at;
   bool operator==(const BackupFile&) const = default;
 

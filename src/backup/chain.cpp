@@ -9,8 +9,8 @@ namespace {
 
 using Step = std::function<bool(const Cursor& known, Time, const Increment&)>;
 
-// Opens a file from the catalog. A running backup may have closed and renamed an open file since the folder was listed,
-// so its closed name is tried too.
+// Opens a backup file, or returns null if it is missing. For a file ending in `.open`, it also tries the suffix
+// `.changes`, because a running backup renames the file when it finishes writing it.
 std::unique_ptr<Input> open_listed(const InputFolder& folder, BackupFile file) {
   auto input = folder.open(file.name());
   if (input || file.kind != BackupFile::Kind::open) return input;

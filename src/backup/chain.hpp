@@ -69,9 +69,8 @@ class Chain final : public History {
   kv::Revision read(const Visit& visit) const override;
 
  private:
-  // Calls `visit` for each batch of changes that follows the full snapshot, up to the restore target. Batches may
-  // overlap, so `known` is the position up to which the snapshot and the earlier batches have already supplied all
-  // changes.
+  // Calls `visit` for each batch of changes between the full snapshot and the restore target. A batch may repeat
+  // changes that were already supplied, so `visit` must skip everything up to the position `known`.
   void replay(const std::function<void(const Cursor& known, const Increment&)>& visit) const;
 
   const InputFolder& folder_;

@@ -52,8 +52,8 @@ base::ClusterId cluster_with(const InputFolder& folder, const Catalog& catalog,
   if (starts.empty()) refuse_too_early(folder, catalog, clusters);
   if (starts.size() == 1) return starts.back().at.cluster;
   const BackupFile nearest = std::ranges::max(starts, {}, [](const BackupFile& full) { return full.at.revision(); });
-  // The folder holds backups of several clusters, and the user may mean any cluster that reached `revision`. Rule out
-  // those that never did. A cluster whose backup merely has a gap at `revision` is not ruled out.
+  // The folder holds backups of several clusters. Narrow the choice by dropping the clusters that never reached
+  // `revision`. A cluster whose backup merely has a gap at `revision` remains a candidate.
   std::erase_if(starts, [&](const BackupFile& full) {
     return catalog.last(full.at.cluster).at.revision() < revision &&
            reach_of(folder, catalog, full, {revision}).end.revision() < revision;

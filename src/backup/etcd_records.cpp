@@ -126,9 +126,9 @@ std::optional<kv::User> decode_etcd_user(std::string_view value) {
   };
   if (!base::for_each_field(value, read_user) || !base::for_each_field(options, read_options) || user.name.empty())
     return std::nullopt;
-  // In Whitewater's store, an empty hash means that the user was created with the no-password option. An etcd user can
-  // have an empty hash without that option. Such a user gets the hash "*", which matches no password but still allows a
-  // password change.
+  // Whitewater treats an empty hash as etcd's no-password option, which forbids setting a password later. An etcd user
+  // may have an empty hash without that option. Store "*" in that case: it matches no password, but a password can
+  // still be set.
   if (has_no_password) user.password_hash.clear();
   if (!has_no_password && user.password_hash.empty()) user.password_hash = "*";
   return user;

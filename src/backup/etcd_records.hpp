@@ -13,9 +13,13 @@
 //   alarm      (member id, kind) -> nothing
 //   members    id in hexadecimal -> JSON
 //
-// A revision is encoded as u64 main, `_`, u64 sub. The remaining TTL of a lease is omitted, because by default etcd
-// would then grant no more than that at each renewal. The two whitewater* keys are Whitewater's own, and etcd ignores
-// but preserves them. whitewaterQuotas is omitted if there are no quotas.
+// A revision is encoded as u64 main, `_`, u64 sub.
+//
+// A lease's remaining TTL is not written. By default, etcd would renew the lease only for that remaining time instead
+// of its full TTL.
+//
+// The two whitewater* keys are Whitewater's own, and etcd ignores but preserves them. whitewaterQuotas is omitted if
+// there are no quotas.
 #pragma once
 
 #include <map>

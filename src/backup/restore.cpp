@@ -22,10 +22,10 @@ namespace {
 
 constexpr std::string_view origin_prefix = "restored ";
 constexpr std::string_view origin_limit_word = " after ";
-// A restored cluster must start above every revision that clients have seen. Its first revision is therefore the time
-// of its bootstrap, in seconds since revision_epoch_unix_s, multiplied by revisions_per_second. Until 2056 the result
-// has at most 14 digits, which Lua and JavaScript still print exactly. All initial members must compute the same
-// revision, so neither constant may ever change.
+// A restored cluster's first revision is the number of seconds since revision_epoch_unix_s, multiplied by
+// revisions_per_second. This value grows faster than a cluster can write, so it exceeds every revision that clients
+// have seen. Until 2056 it has at most 14 digits, which Lua and JavaScript print exactly. Never change these constants,
+// because all initial members must compute the same revision.
 constexpr std::int64_t revision_epoch_unix_s = 1'735'689'600;  // This is 2025-01-01 at 00:00 UTC.
 constexpr kv::Revision revisions_per_second = 100'000;
 constexpr std::size_t origin_hash_bytes = 12;
@@ -94,9 +94,9 @@ Restore::Restore(const History& history, RestoreOptions options, Progress progre
   meta_.compacted = history.compacted();
   std::string limit;
   if (options.bump != 0) {
-    // `options.seen` is the newest revision anywhere in the backup folder, and the restored revision must be well above
-    // it. That value keeps growing while a backup is running, but members that restore at slightly different times must
-    // agree on the revision. So raise the revision only in whole multiples of `options.bump`.
+    // Raise the revision well above `options.seen`, the newest revision in the backup folder. Members that restore at
+    // slightly different times may see slightly different values there, because the backup may still be running.
+    // Rounding to multiples of `options.bump` hides that difference, so that they choose the same revision.
     const kv::Revision later = std::max<kv::Revision>(options.seen - saved, 0);
     const kv::Revision bumps = 1 + (later + options.bump / 2) / options.bump;
     if (bumps > (revision_max - saved) / options.bump) refuse("cannot have its revision moved that far");
@@ -104,9 +104,9 @@ Restore::Restore(const History& history, RestoreOptions options, Progress progre
     if (options.follows_founding_time)
       limit = std::string(origin_limit_word) + std::to_string(bumps == 1 ? saved : meta_.current);
   }
-  // Lease, auth and quota records are stored under a revision, which must not exceed the store's current revision. A
-  // non-empty `limit` means that the current revision is not final: the bootstrap computes a new one from the clock.
-  // That revision may be below `meta_.current`, but is always above the backup's last revision, `saved`.
+  // Choose the revision under which lease, auth and quota records are stored. It must not exceed the restored cluster's
+  // first revision. If `limit` is set, the first revision is computed later from the clock, and is only known to exceed
+  // `saved`.
   tables_revision_ = limit.empty() ? meta_.current : saved;
   meta_.compaction_finished = meta_.compacted;
   check_sizes(survey);

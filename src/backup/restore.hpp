@@ -7,14 +7,14 @@
 // The stream consists of frames, each with a u8 kind and a blob. One header frame (1) is followed by the chunks (2) and
 // by the total (3), which holds the u64 record count and the u32 checksum.
 //
-// The new store has applied entry 1, which represents the bootstrap of its cluster. The store has no Raft configuration
-// before that bootstrap, so StoreMeta::configuration holds the text "restored " and a hash of the content instead. That
-// hash is called the origin. Members bootstrap together only if their origins are equal.
+// The new store's applied index is 1, because log entry 1 stands for the bootstrap of the new cluster. There is no Raft
+// configuration yet, so StoreMeta::configuration holds "restored " and a hash of the restored data instead. This hash
+// is called the origin. Members bootstrap together only if they have the same origin.
 //
-// By default, the restored cluster derives its first revision from the clock (revision_at_founding()). The text in
-// StoreMeta::configuration then ends in " after REVISION", and the revision from the clock is used only if it exceeds
-// REVISION. An earlier version of Whitewater treats this suffix as part of the origin, so it never bootstraps together
-// with members that understand the suffix.
+// By default, the new cluster computes its first revision from the clock (revision_at_founding()). To request that,
+// Restore appends " after REVISION" to StoreMeta::configuration. The computed revision is used only if it exceeds
+// REVISION. Earlier versions of Whitewater read this suffix as part of the origin, so they never bootstrap together
+// with newer members.
 #pragma once
 
 #include <functional>
@@ -38,13 +38,12 @@ struct RestoreOptions {
   // The amount by which the revision is moved forward. All earlier revisions are then marked as compacted. Zero
   // preserves the revisions and the history.
   kv::Revision bump = 0;
-  // The newest revision that clients are known to have seen before the restore. It may be far above the revision that
-  // is being restored. The restore adds a multiple of `bump` that takes the new revision at least half a `bump` above
-  // this value.
+  // The newest revision that clients are known to have seen, which may be far above the revision being restored. The
+  // restored store's revision is raised in steps of `bump` until it exceeds this value by at least half a step.
   kv::Revision seen = 0;
-  // Whether the restored cluster derives its first revision from the time at which it is bootstrapped
-  // (revision_at_founding()). Adding `bump` to the backup's revision is then only a fallback for a wrong clock. With
-  // `bump` alone, two restores of the same backup would reuse the same revisions.
+  // Whether the restored cluster computes its first revision from the time of its bootstrap (revision_at_founding()).
+  // This keeps two restores of the same backup from reusing the same revisions. If the clock is too far behind, the
+  // cluster starts at the backup's revision raised by `bump` instead.
   bool follows_founding_time = false;
 };
 

@@ -19,9 +19,8 @@ class SnapshotExport {
   SnapshotExport(std::unique_ptr<kv::BackendView> view, Provenance provenance);
 
   [[nodiscard]] const kv::StoreMeta& meta() const { return meta_; }
-  // The snapshot file begins with its size, so it is first generated once only to compute that size. This function runs
-  // one step of that dry run, and returns the number of bytes that the step generated. Call it until is_measured() is
-  // true.
+  // Runs one step of a dry run that computes the snapshot file's size, which the file's header needs. Returns the
+  // number of bytes that this step generated. Call it until is_measured() is true.
   std::size_t measure_some();
   [[nodiscard]] bool is_measured() const { return layout_.has_value(); }
   // Returns the number of bytes of the database that take() has not returned yet.

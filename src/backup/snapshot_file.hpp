@@ -37,8 +37,8 @@ class SnapshotFile final : public History {
   // Returns the ids of the etcd members that had a CORRUPT alarm when this snapshot was taken. The snapshot may come
   // from one of them, but it does not record which member wrote it.
   [[nodiscard]] std::vector<std::uint64_t> corrupt_members() const;
-  // Returns whether this snapshot comes from an etcd that a Whitewater standby cluster has taken over from. The standby
-  // blocks further writes to that etcd by raising a CORRUPT alarm for a made-up member id.
+  // Returns whether this snapshot comes from a fenced etcd cluster. When a Whitewater standby takes over from etcd, it
+  // blocks etcd's writes by raising a CORRUPT alarm for a made-up member id.
   [[nodiscard]] bool is_fenced() const;
   void check_no_corrupt_alarm() const;
 

@@ -7,17 +7,16 @@ namespace {
 
 constexpr std::size_t moments_max = 8;
 
-// Finds the position in a cluster's history that its backup had reached at the wall-clock time `wanted`. It takes the
-// backup's full snapshots and batches of changes in the order of that history.
+// Finds how far a backup had got at the wall-clock time `wanted`. The caller passes the backup's batches of changes to
+// on_increment() in revision order, and then calls finish().
 class Timeline {
  public:
   Timeline(Time wanted, std::vector<BackupFile> fulls) : wanted_(wanted), fulls_(std::move(fulls)) {}
 
   void on_increment(const BackupFile& file, Time time, const Increment& increment) {
     for (; next_full_ < fulls_.size() && increment.to.covers(fulls_[next_full_].at); ++next_full_) {
-      // The next full snapshot and this batch of changes both contain the snapshot's revision, and each has its own
-      // timestamp. The earlier timestamp is when the backup first had that revision. It may be the batch's, because a
-      // snapshot takes time to download.
+      // This batch of changes reaches the revision of the next full snapshot, so that revision has two timestamps. Use
+      // the earlier one. The batch may have arrived first, because a snapshot takes time to download.
       const BackupFile& full = fulls_[next_full_];
       const bool is_bridged = continues(increment.from);
       const bool came_first = full.time <= time && (!last_ || last_->time <= full.time);

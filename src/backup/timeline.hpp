@@ -15,8 +15,7 @@ namespace whitewater::backup {
 // for longer, the backup process writes an empty batch of changes to show that it was running.
 inline constexpr auto silence_max = std::chrono::seconds(2);
 
-// The position in a cluster's history that its backup had reached at a requested wall-clock time, and the time and
-// revision of the changes that arrived next.
+// Describes how far a backup had got at a given wall-clock time, and which changes it received next.
 struct Moment {
   Cursor at;
   Time time;
@@ -39,9 +38,9 @@ struct Moment {
 };
 
 struct Moments {
-  // The positions in the cluster's history that its backup had reached at the requested wall-clock time. There are
-  // several only if the clock jumped backwards, and their number is capped. The list is empty if the backup begins
-  // after the requested time.
+  // How far the backup had got at the requested wall-clock time. This list normally has one element. It may have
+  // several, up to a fixed limit, if the clock jumped backwards and passed that time again. It is empty if the backup
+  // began after that time.
   std::vector<Moment> found;
   // Whether the clock of the backup process jumped backwards across the requested time. That time then occurred more
   // than once, so it does not identify a single point in the backup.

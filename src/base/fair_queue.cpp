@@ -48,9 +48,9 @@ FairQueue::Node* FairQueue::pick(Round& round) {
       return connection;
     }
     node.unlink();
-    // As in FQ-CoDel, a connection that has just become active is in the `sparse` list and is served first. When it has
-    // no more queued items, move it to the `busy` list instead of forgetting it. Otherwise a connection that queues one
-    // item at a time would always count as newly active, and could starve the others. The same applies to clients.
+    // As in FQ-CoDel, newly active flows (connections or clients) are in the `sparse` list and are served first. Move
+    // an emptied sparse flow to the `busy` list instead of forgetting it. Otherwise a flow that queues one item at a
+    // time would always count as new, and could starve the others.
     if (is_in_debt || (is_sparse && !round.busy.empty())) {
       round.busy.push_back(node);
     } else {

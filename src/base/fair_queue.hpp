@@ -37,9 +37,8 @@ class FairQueue {
   FairQueue& operator=(const FairQueue&) = delete;
 
   void push(Flow flow, Item& item);
-  // has_flow() returns whether the queue keeps state for a client's connection, and flow_count() for how many
-  // connections and clients it does. That state is dropped when the round robin reaches a connection or client and
-  // finds nothing queued.
+  // has_flow() returns whether the queue is tracking the connection `flow`. flow_count() returns the number of tracked
+  // connections and clients. The queue forgets a connection or client that has nothing queued when its turn comes.
   [[nodiscard]] bool has_flow(Flow flow) const { return nodes_.contains({flow.client, flow.connection}); }
   [[nodiscard]] std::size_t flow_count() const { return nodes_.size(); }
   // Returns the item to serve next without removing it, or nullptr if the queue is empty.

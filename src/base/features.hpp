@@ -1,7 +1,11 @@
-// This table lists the features that change what a cluster writes (docs/decisions/0012). The first use of a feature
-// raises the cluster's feature level, which is allowed only once every member supports it. A member of an earlier
-// version must never silently skip a command of such a feature, so each level has its own command format, entry type
-// and peer protocol version. To add a feature, add an enumerator and its row.
+// This table lists the features that change what a cluster writes (docs/decisions/0012). Each feature has a level, a
+// number that a member's version must support. The first use of a feature raises the cluster's level, which is allowed
+// only once every member supports the new level.
+//
+// Each level has its own command format, entry type and peer protocol version. An older member therefore rejects data
+// of a newer level instead of silently skipping its commands.
+//
+// To add a feature, add an enumerator and its row.
 #pragma once
 
 #include <array>

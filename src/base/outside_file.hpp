@@ -1,6 +1,6 @@
-// These functions read the files outside the data directory that a running member reloads, such as options,
-// certificates, tokens and /etc/hosts. Their mount may hang, so a background thread reads them, and the caller waits
-// only for a limited time. They may be called from any thread.
+// Reads files outside the data directory that a running member reloads, such as options, certificates, tokens and
+// /etc/hosts. These files may be on a mount that hangs. A background thread therefore does the read, and the caller
+// waits only for a limited time. Any thread may call these functions.
 #pragma once
 
 #include <functional>
@@ -16,10 +16,11 @@ namespace whitewater::base {
 inline constexpr Duration reactor_patience = milliseconds(50);
 inline constexpr Duration worker_patience = seconds(1);
 
-// Runs `read` on a background thread and returns its result. If that takes longer than the timeout `patience`, or an
-// earlier read of `path` is still stuck, returns the result of the last completed read instead. Once a read has hung
-// for five seconds, `problem` reports that. The first read of a path has no earlier result, so it waits up to those
-// five seconds. `read` may outlive this call.
+// Runs `read` on a background thread, and waits up to `patience` for its result. `read` may outlive this call.
+//
+// On a timeout, or while an earlier read of `path` is stuck, the last completed result is returned instead. The first
+// read of a path has no such fallback, so it waits up to five seconds. Once a read has hung for five seconds, the
+// result carries an error in FileText::problem.
 [[nodiscard]] FileText read_outside(const std::string& path, Duration patience, std::function<FileText()> read);
 // Reads the file at `path` with read_small_file() on a background thread, with the timeout behaviour of read_outside().
 [[nodiscard]] FileText read_outside_file(const std::string& path, std::size_t bytes_max,

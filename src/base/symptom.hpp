@@ -15,9 +15,9 @@ struct SymptomRow {
   Symptom symptom;
   std::string_view name;  // The symptom's name in metrics and JSON.
   std::string_view text;  // A description that is printed after the member's name to form a sentence.
-  // Whether a member keeps reporting this symptom of poor health for a while after it was last observed. A member with
-  // a symptom redirects its clients to other members. If the load from those clients was the cause, the symptom
-  // vanishes at once, and would return as soon as they did.
+  // Whether a member keeps reporting this symptom for a while after it was last observed. A member with a symptom
+  // redirects its clients, which may remove the load that caused the symptom. Without this delay, the clients would
+  // come straight back and overload the member again.
   bool lingers;
 };
 

@@ -13,8 +13,8 @@ bool is_pass_over(const repair::PassReport& pass, const repair::PassReport& begu
   return pass.number > begun.number || (pass.number == begun.number && !pass.is_running);
 }
 
-// Returns whether a member has restarted between two reports on its scans of its data. Both the count of scans and the
-// total of bytes read start at zero in a new process. The count alone may have caught up already, so both are compared.
+// Returns whether a member restarted between the scan reports `before` and `pass`. A restart resets both the number of
+// scans and the total of bytes read, so a drop in either counter reveals it.
 bool is_of_new_process(const repair::PassReport& pass, const repair::PassReport& before) {
   return pass.number < before.number || pass.read_bytes_total < before.read_bytes_total;
 }
@@ -24,8 +24,8 @@ std::string pass_progress(const repair::PassReport& pass, const repair::PassRepo
   return describe_size(pass.done_bytes) + " of " + describe_size(std::max(pass.total_bytes, pass.done_bytes));
 }
 
-// Returns the report of `member`, or null. If `may_be_replaced` is set, a report with the same name also matches,
-// because a member that has lost its stored vote or identity rejoins under its name with a new id.
+// Returns the element of `reports` that belongs to `member`, or null. It matches by id, and also by name if
+// `may_be_replaced` is set. A member that has lost its stored vote or identity rejoins with the same name but a new id.
 const repair::MemberReport* find_report(const std::vector<repair::MemberReport>& reports, const CheckedMember& member,
                                         bool may_be_replaced) {
   const repair::MemberReport* successor = nullptr;
@@ -119,9 +119,9 @@ void CheckFsm::on_report(const repair::Report& report, Course& course, CheckedMe
     member.result = CheckResult::damaged;
     member.text = status::damage_text(report) + ". Next: " + status::damage_step(report);
   } else if (course.was_damaged && !course.was_mended) {
-    // The member reported damage earlier and now reports none, although it has repaired nothing. It may have restarted,
-    // which clears its findings. Or its data differed from another member's, and the other member proved to be the
-    // damaged one. In both cases the check of its data was interrupted, so there is no result.
+    // The member no longer reports its earlier damage, but it has repaired nothing. A restart may have cleared its
+    // findings, or a mismatch may have turned out to be another member's fault. Nothing shows that this member's data
+    // is intact, so report it as unchecked.
     member.result = CheckResult::unchecked;
     member.text = "reports no damage any more, and no repair: run the command again. It had found: " + course.damage;
   } else if (course.was_damaged) {

@@ -67,8 +67,8 @@ class ContinuousBackup {
   // were found intact afterwards.
   std::optional<Clock::time_point> verified_at_;
   Clock::time_point appended_at_;
-  // If the cluster has been idle, the last time at which it was seen to have no new changes. It is unset once that time
-  // has been written to the backup.
+  // The last time at which a poll found no new changes in the cluster. It is reset once it has been written to the
+  // backup.
   std::optional<backup::Time> quiet_until_;
   Clock::time_point next_look_;
   Clock::time_point next_write_;
@@ -83,9 +83,8 @@ void ContinuousBackup::resume() {
   if (need_ == Need::reopen) folder_.reopen();
   const Cursor end = folder_.recover();
   if (need_ == Need::reopen) keeper_.on_reopened(end);
-  // `cursor_` is the position after the last change that this process has appended to the backup. If the files now end
-  // before it, changes were lost and the backup must be verified again. A failed append does not advance `cursor_`, so
-  // it does not count as a loss.
+  // `cursor_` is the position of the last change that this process appended successfully. If the backup files no longer
+  // reach that position, changes were lost and the backup must be verified again.
   if (!end.covers(cursor_)) keeper_.on_new_chain(end);
   cursor_ = end;
   up_to_date_at_.reset();
@@ -192,8 +191,8 @@ bool ContinuousBackup::turn() {
   const bool may_write = Clock::now() >= next_write_;
   if (need_ != Need::nothing && may_write) resume();
   if (need_ == Need::reopen) return false;
-  // `keeper_` takes full snapshots and deletes expired backup files. Run it before appending changes to the backup, and
-  // even while appends fail, because its deletions may free the disk space that they need.
+  // Let `keeper_` take full snapshots and delete expired backup files. Do this first, and even after a failed write,
+  // because deleting files may free the disk space for the next write.
   keeper_.tend(cursor_);
   if (need_ != Need::nothing) return false;
   look_at_folder();

@@ -25,8 +25,8 @@ status::Finding discovery_finding(const options::LoadedOptions& loaded, const st
           "`whitewater discover` asks now, without a member"};
 }
 
-// Returns whether `endpoint` is on this machine or in this pod, so that this process shares the member's environment. A
-// `helm test` pod, for example, does not, so its environment cannot explain why the member does not answer.
+// Returns whether `endpoint` is on this machine or in this pod. Only then can this process's environment variables help
+// to explain why the member at `endpoint` does not answer.
 bool is_own(const base::HostPort& endpoint, const options::Options& options) {
   const std::string& host = endpoint.host;
   return base::is_loopback_host(host) || host == options.pod_ip || discovery::pod_name_of(host) == options.name;

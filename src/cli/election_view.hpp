@@ -15,8 +15,8 @@ class ElectionView {
   using Holders = std::vector<etcdserverpb::RangeResponse>;
 
   // Call on_range() with the election's current keys, and then on_watch() with each response of a watch that starts at
-  // the next revision. Both return what to print: one single-key response for each new leader and for each new proposal
-  // of the leader.
+  // the next revision. Both return one RangeResponse for each change of the leader or of the leader's value. Each
+  // RangeResponse contains only the leader's key.
   [[nodiscard]] Holders on_range(const etcdserverpb::RangeResponse& answer);
   [[nodiscard]] Holders on_watch(const etcdserverpb::WatchResponse& response);
 

@@ -103,7 +103,7 @@ int start_empty(const Line& line) {
   const client::Target target = connect(line);
   if (!line.has("--unless-backup")) return start_empty_now(line, target);
   for (const std::string& folder : line.value("--unless-backup").list) {
-    // A missing folder is an error, because it does not prove that there is no backup.
+    // Fail if the folder is missing. A backup may still exist, for example on a volume that is not mounted.
     if (!std::filesystem::is_directory(folder)) throw Failure{CliExit::usage, folder + " is no folder"};
     if (backup::Catalog(backup::Directory(folder).list()).files().empty()) continue;
     return finish(line, folder + " holds a backup. Members without a cluster wait for a restore.\n");
@@ -112,12 +112,11 @@ int start_empty(const Line& line) {
   return start_empty_until_founded(line, target);
 }
 
-// Detects a restore command that has probably been run before. A restore creates a new cluster, whose backup goes into
-// the same folder as the old cluster's. This function returns the id of the folder's newest cluster if both of these
-// hold:
-// 1. A restore created that cluster. One that starts below its predecessor's last revision was bootstrapped empty.
-// 2. `restore` selects a state from before that cluster began, or has --keep-revisions. Such flags were probably meant
-//    for the earlier restore.
+// Detects flags that were probably left over from an earlier restore. Returns the id of the newest cluster in the
+// backup folder if both conditions hold:
+// 1. That cluster was itself created by a restore. This is assumed unless it began below the previous cluster's last
+//    revision.
+// 2. The command line `restore` selects a state from before that cluster began, or has --keep-revisions.
 std::optional<base::ClusterId> restored_since(const Line& restore) {
   if (!std::filesystem::is_directory(restore.words[0])) return std::nullopt;
   const backup::Catalog catalog(backup::Directory(restore.words[0]).list());

@@ -1,6 +1,10 @@
-// Records that the Helm chart's `restore.*` values have been used. The record is a ConfigMap in the pod's namespace, so
-// it outlives the members' volumes and the Job. Its owner is another ConfigMap, which the chart renders only while the
-// values are set, so Kubernetes deletes the record when the values are removed. This code blocks the calling thread.
+// Records that the Helm chart's `restore.*` values have been used. The record is a ConfigMap, so it survives the loss
+// of the members' volumes and the deletion of the chart's restore Job.
+//
+// The chart renders a second ConfigMap only while the values are set. That ConfigMap owns the record, so Kubernetes
+// deletes the record when the values are removed.
+//
+// This code blocks the calling thread.
 #pragma once
 
 #include <optional>

@@ -73,9 +73,9 @@ void SnapshotKeeper::finish_taking() {
     folder_.add_full(*taken.part, taken.full);
     log_backup(base::LogLevel::info,
                fmt::format("saved and verified {} ({})", taken.full.name(), describe_size(taken.part->size_bytes())));
-    // A restore needs a snapshot and all changes after it, but the backup has the changes only from `unbroken_from_`
-    // on. A snapshot from before that position leaves a gap, so another one is needed. This happens if changes were
-    // lost during the download, or if the snapshot came from a member that lags behind.
+    // A restore needs a snapshot and all later changes, but the backup has every change only from `unbroken_from_` on.
+    // If the new snapshot is older than that, take another snapshot. This happens if a lagging member sent the
+    // snapshot, or if the backup lost changes in the meantime.
     if (!taken.full.at.covers(unbroken_from_)) {
       if (is_chain_same_) retry_at_ = Clock::now() + job_retry_pause;
       return;

@@ -36,8 +36,8 @@ class SnapshotKeeper {
   // Discards all verification results. Call it after BackupFolder::reopen(), because the backup's files may have
   // changed. `end` is the last position in the cluster's history that they contain.
   void on_reopened(const backup::Cursor& end);
-  // Records that the backup's changes are contiguous only from the position `from` on, so it is not restorable without
-  // a snapshot at or after `from`. An all-zero `from` means that changes were lost and none have arrived since.
+  // Records that the backup may lack changes before the position `from`. The backup then counts as restorable only once
+  // it has a snapshot at or after `from`. An all-zero `from` means that changes were lost and none have arrived since.
   void on_new_chain(const backup::Cursor& from);
   void on_write_failed() { is_short_of_room_ = true; }
   // Collects the result of a finished snapshot download or verification, deletes expired backup files, and starts the

@@ -95,8 +95,9 @@ bool do_members_need_data(const BackupCommand& command) {
   return false;
 }
 
-// Returns advice to run chown if root restored into another user's directory, because that user cannot open root's
-// files. The command does not change the owner itself, since the user could replace a file with a link in the meantime.
+// Returns advice to run chown if this command runs as root and `data_dir` belongs to another user. That user could not
+// open the restored files. Running chown here would be unsafe: the user could swap a file for a symlink, and so gain
+// ownership of the link's target.
 std::string step_for_owner(const std::string& data_dir) {
   struct stat directory{};
   if (::geteuid() != 0 || ::stat(data_dir.c_str(), &directory) != 0 || directory.st_uid == 0) return {};

@@ -17,9 +17,8 @@ namespace whitewater::cli {
                                              const backup::Progress& progress);
 
 struct FolderVerdict {
-  // The newest intact snapshot that the verification found, if any. It normally belongs to the cluster that is being
-  // backed up. If that cluster has no snapshot yet, it belongs to the most recent earlier cluster that has snapshots in
-  // the same backup folder.
+  // The newest intact snapshot of the cluster that is being backed up, if any. If that cluster has no snapshot yet, the
+  // most recent earlier cluster in the backup folder is searched instead.
   std::optional<backup::BackupFile> whole;
   bool leads_to_end = false;
   std::vector<std::string> problems;

@@ -63,9 +63,8 @@ int run_standby_status(const Line& line) {
       body_of(line, with_hint_for_earlier(client::call(target, {.path = path, .path_beside = path}, target.deadline()),
                                           "standby", "1.4.0"));
   status::StandbyReport report = report_in(body);
-  // The report lists clients that still use the source cluster, which this standby replicates. Request it again with
-  // examples of the keys that they access. Only an administrator gets those, and only from a member with a leader, so a
-  // failure is ignored.
+  // If clients still use the standby's source cluster, request a more detailed report with examples of their keys.
+  // Ignore a failure, because that request needs administrator rights and a leader.
   if (report.leader && !(report.leader->other_clients.empty() && report.leader->caveats.empty())) {
     if (client::Outcome named = send_order(target, {.names_keys = true}); named.is_done()) {
       body = body_of(line, std::move(named));

@@ -33,8 +33,8 @@ std::string byte_rate_cell(std::optional<double> per_minute) {
 
 using Ranking = std::vector<status::Top::Prefix>;
 
-// Returns whether the key prefix `row` mostly sums up other rows: the longer prefixes under it account for more than
-// half of the value by which `ranking` is sorted.
+// Returns whether longer prefixes in `ranking` account for more than half of the score of the key prefix `row`. For
+// example, "/registry/" adds little information if most of its load comes from "/registry/pods/".
 bool is_explained(const status::Top::Prefix& row, const Ranking& ranking) {
   const auto is_below = [](const auto& one, const auto& other) {
     return one.prefix != other.prefix && one.prefix.starts_with(other.prefix);

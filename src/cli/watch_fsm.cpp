@@ -26,8 +26,9 @@ client::Request WatchFsm::request(bool with_progress) const {
   etcdserverpb::WatchCreateRequest& create = *message.mutable_create_request();
   create.set_key(range_.key);
   create.set_range_end(range_.range_end);
-  // A member answers a progress request only if its store has reached the watch's start revision. So if `with_progress`
-  // is set, start one revision earlier. on_response() drops the events that are then delivered twice.
+  // A member answers a progress request only once its store has reached the watch's start revision. `range_.revision`
+  // may not exist yet, so start one revision earlier if `with_progress` is set. on_response() drops the duplicate
+  // events.
   create.set_start_revision(with_progress && range_.revision > 1 ? range_.revision - 1 : range_.revision);
   // Always request progress notifications. Without them, an idle watch would resume at an old revision that may have
   // been compacted.

@@ -119,7 +119,7 @@ WatchEnd run_watch(const client::Target& target, WatchRange range, WatchControl&
     silent = was_useful ? 1 : silent + 1;
     if (was_useful) backoff.reset();
     std::string problem = describe(endpoint) + ": " + visited.problem;
-    // Report an error only once all endpoints have failed, so that an ordinary failover prints nothing.
+    // Print no error until all endpoints have failed, so that an ordinary failover is silent.
     if (silent >= target.endpoints.size() && problem != last_problem) {
       std::fprintf(stderr, "whitewater: %s; trying again until Ctrl-C\n", problem.c_str());
       last_problem = std::move(problem);

@@ -36,8 +36,8 @@ struct GrpcCall::Callbacks {
     call_of(call).received_ += net::chars_of(bytes, size);
     return 0;
   }
-  // Ends the call on the server's END_STREAM flag, because the server may close its half of a stream that the client
-  // keeps open.
+  // Marks the gRPC call as finished when the server sends END_STREAM. Waiting for the HTTP/2 stream to close could
+  // hang, because the client may keep its own half open.
   static int on_frame(nghttp2_session*, const nghttp2_frame* frame, void* call) {
     const bool is_of_call = frame->hd.type == NGHTTP2_HEADERS || frame->hd.type == NGHTTP2_DATA;
     if (is_of_call && (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0) call_of(call).is_over_ = true;

@@ -186,8 +186,8 @@ class Decoder {
     return true;
   }
 
-  // Returns whether protobuf encodes this field even if its value is zero. A JSON request is converted by the same
-  // rule, so that it has the same protobuf size as in etcd, whose request limits apply to that size.
+  // Returns whether protobuf encodes this field even if its value is zero. The conversion from JSON must follow the
+  // same rule, because etcd applies its request size limit to the protobuf encoding.
   static bool keeps_zero(const FieldType& field) { return field.is_repeated || !field.oneof.empty(); }
   bool write(const FieldType& field, std::int64_t integer) {
     if (integer == 0 && !keeps_zero(field)) return true;

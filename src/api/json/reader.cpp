@@ -94,7 +94,7 @@ std::size_t number_length(std::string_view text) {
 }
 
 std::optional<std::int64_t> integer_of_number(std::string_view number) {
-  // Protobuf rejects a number that has more digits than this when its exponent is written out as zeros.
+  // Protobuf rejects an integer with more digits than this. The exponent counts too: 1e3 has four digits.
   constexpr std::int64_t digits_max = 20;
   const NumberParts parts = split_number(number);
   // A zero mantissa gives zero, whatever the exponent is.

@@ -81,8 +81,8 @@ std::vector<Entry> list_entries(undo::Cluster& cluster, const std::string& prefi
   }
 }
 
-// Adds the size to each entry. etcd's API cannot report a size without sending the value, so the sizes come from
-// Whitewater's `top` report, which has the total for a prefix.
+// Sets the size of each entry. etcd's API cannot report a size without sending the value. So this function requests
+// Whitewater's `top` report for each entry's path, which gives the total size of all keys with that prefix.
 void add_sizes(undo::Cluster& cluster, std::vector<Entry>& entries) {
   const auto deadline = Clock::now() + sizing_time_max;
   for (const bool is_for_folders : {true, false}) {
@@ -93,9 +93,8 @@ void add_sizes(undo::Cluster& cluster, std::vector<Entry>& entries) {
       entry.bytes = top->keys->total.alive.bytes;
     }
   }
-  // The byte size of each entry is so far the total of all keys that have its path as a prefix. For the key `app`, that
-  // wrongly includes the key `app2` and the folder `app/`. Subtract their sizes. `entries` is sorted, so they directly
-  // follow `app`.
+  // The sizes fetched above are totals by prefix, so the size of the key `app` includes `app2` and `app/`. Subtract the
+  // sizes of such siblings, which directly follow the key in the sorted `entries`.
   for (auto key = entries.rbegin(); key != entries.rend(); ++key) {
     for (auto next = key.base(); !key->is_folder && next != entries.end() && next->path.starts_with(key->path);
          ++next) {

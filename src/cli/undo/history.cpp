@@ -184,8 +184,8 @@ class HistoryReport {
       out_ += fmt::format("  {}\n    the first is {}; the point before it is {}\n    {}\n", describe_stretch(burst),
                           base::key_text(burst.first_key), burst.first.revision - 1, revert_of(line_, burst));
     }
-    // Suggest an undo command for each revision with deletes, and one more that undoes all of them together. Skip those
-    // within `bursts` (periods with unusually many changes), whose undo commands were printed above.
+    // Suggest an undo command for each revision with deletes, and one more for all deletes together. Leave out deletes
+    // that belong to a burst of changes, because each burst's undo command was printed above.
     std::vector<undo::Stretch> deletes(listed_deletes().begin(), listed_deletes().end());
     if (tally_.ticks(undo::Kind::deleted).size() > 1 && has_several_keys_) deletes.push_back(totals.back());
     std::erase_if(deletes, [&](const undo::Stretch& one) {

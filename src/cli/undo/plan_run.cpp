@@ -90,9 +90,9 @@ int PlanRun::run(undo::Cluster& cluster, undo::Plan plan, const Heading& heading
   const std::optional<int> early = present(cluster, heading);
   const int exit = early ? *early : write(cluster, heading.purpose == Purpose::take_back);
   if (line_.output == Output::json) console_.report(serialize(json_) + "\n");
-  // `undo` and `import` skip keys that have a lease, and exit with code 1 if they had to skip any. `undo --to` does not
-  // count that as a failure. Leased keys such as locks and events nearly always differ from a past revision, so it
-  // would hardly ever exit with 0.
+  // `undo` and `import` skip keys that have a lease, and exit with code 1 if they skipped any. `undo --to` is exempt
+  // from this rule. It would otherwise almost always fail, because leased keys such as locks and events change
+  // constantly.
   return exit == CliExit::ok && heading.purpose != Purpose::point && !plan_.leased.empty() ? CliExit::not_found : exit;
 }
 

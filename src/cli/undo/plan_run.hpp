@@ -44,8 +44,8 @@ class PlanRun {
   // Shows the writes that `undo` or `import` is about to make, and asks the user to confirm them. Returns an exit code
   // if the command should end without writing.
   [[nodiscard]] std::optional<int> present(undo::Cluster& cluster, const Heading& heading);
-  // Saves the list of confirmed writes to a file, so that they can be resumed or reverted, and then applies them to the
-  // cluster. Returns the exit code.
+  // Saves the planned writes to a file, and then sends them to the cluster. The file lets the user resume or revert
+  // them later. Returns the exit code.
   [[nodiscard]] int write(undo::Cluster& cluster, bool is_back);
   [[nodiscard]] int report(const undo::Written& written);
   // Prints text for the user. With --output json it goes to standard error, so that standard output has only the JSON.

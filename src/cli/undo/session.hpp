@@ -74,8 +74,8 @@ class UndoSession {
   std::unique_ptr<undo::Sources> sources_;
 };
 
-// Runs `work`, and runs it once more if the cluster compacted the revisions that it was reading. The second run finds
-// them compacted from the start, so it reads them from the backup given with --from, or reports that they are missing.
+// Runs `work`, and retries it once if a compaction removes the revisions that it is reading. The retry reads those
+// revisions from the backup given with --from, or reports that they are missing.
 void despite_compaction(const std::function<void()>& work);
 
 // Formats `time` like "2026-03-01 14:05:00+01:00, 10 min ago". It uses the time zone of `typed`, the user's argument.
