@@ -83,8 +83,9 @@ net::Awaitable<void> AttributeExchange::swap_with(core::Member member, Stamp sta
   partners_[member.id].is_busy = false;
 }
 
-// Returns the encoded attribute rows to send to a peer. The rows of former members are left out, because two members
-// with full tables would otherwise keep sending each other the rows that they have just dropped.
+// Encodes the table of member names and URLs for a peer, leaving out former members. A table has a size limit, so it
+// drops former members when it is full. If their rows were sent, two peers could endlessly restore the rows that the
+// other has just dropped.
 std::string AttributeExchange::message() const {
   const core::Configuration& configuration = replica_.node().configuration();
   std::vector<MemberAttributes> rows = table_.all();

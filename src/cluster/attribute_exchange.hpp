@@ -40,13 +40,12 @@ class AttributeExchange {
   net::Awaitable<void> publish(MemberAttributes row);
   // Waits until is_settled() is true, but for at most one second.
   net::Awaitable<void> settle();
-  // Returns true if every connected member has received the latest version of the members' names and URLs from this
-  // member. Members to which the last such request failed are ignored.
+  // Returns true if this member has sent its current table of member names and URLs to every connected member. A member
+  // is ignored if the last attempt to send it the table failed.
   [[nodiscard]] bool is_settled() const;
   [[nodiscard]] const AttributeTable& table() const { return table_; }
-  // Returns the name and content of the file in which this member stores the members' names and URLs, so that the scrub
-  // can verify it. The list has that one element, or is empty unless this process's latest write of the file has
-  // succeeded.
+  // Returns the file in which this member stores the members' names and URLs, with its expected content, for the scrub
+  // to verify. Returns an empty list until the file has been written, during a write, and after a failed write.
   [[nodiscard]] std::vector<runtime::SmallFile> files() const;
 
  private:
@@ -82,8 +81,8 @@ class AttributeExchange {
   std::string stored_bytes_;
   net::Event has_changed_;
   net::WorkerThread writer_{"attributes"};
-  // The members whose attributes (name and URLs) an operator has just set through publish(). Until the given time,
-  // their attributes are sent to peers even if they are not in the Raft configuration yet.
+  // The members whose name and URLs an operator has just set through publish(), each with a deadline. Until its
+  // deadline, a member's row is sent to peers even if that member is not in the Raft configuration yet.
   std::map<base::NodeId, base::Instant> publishing_;
   std::map<base::NodeId, Partner> partners_;
   net::TaskGroup tasks_;

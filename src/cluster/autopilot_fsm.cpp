@@ -157,11 +157,12 @@ std::vector<base::NodeId> AutopilotFsm::leaving_voters(const Configuration& conf
   return leaving;
 }
 
-// Returns the stopped member that the new member `of` replaces, or null if there is none. There are two cases:
+// Returns the stopped member that the new member passed as `of` replaces, or null if there is none. There are two
+// cases:
 //
-// 1. The old member has the same pod name or address as `of`. It counts as stopped once it has been silent for
+// 1. The old member has the same pod name or address as the new one. It counts as stopped once it has been silent for
 //    replace_after, or has announced its shutdown. The announcement is enough, because a pod starts only after its
-//    predecessor has exited. An early replacement would be harmless, because `of` catches up before it becomes a voter.
+//    predecessor has exited.
 //
 // 2. The old member has a different address but the same member name, as after a machine was replaced. It counts as
 //    stopped only once it has been silent for replace_after. An announced shutdown is not enough here, because the old
@@ -214,9 +215,8 @@ AutopilotFsm::Decision AutopilotFsm::decide(base::Instant now, const core::Node&
   return join(now, node);
 }
 
-// Proposes to remove a member that has stopped because its StatefulSet was scaled down. This applies even if fewer than
-// voters_min voters remain, because the StatefulSet asks for no more. The Raft core refuses a removal that would lose
-// the quorum.
+// Proposes to remove a member that has stopped because its StatefulSet was scaled down. The operator chose the smaller
+// size, so the number of voters may fall below voters_min. The Raft core refuses a removal that would lose the quorum.
 AutopilotFsm::Decision AutopilotFsm::remove_left(const core::Node& node) const {
   for (const auto& [id, departure] : departures_) {
     if (!departure.is_for_good) continue;
@@ -237,9 +237,9 @@ AutopilotFsm::Decision AutopilotFsm::step_aside(const core::Node& node) const {
   const Configuration& configuration = node.configuration();
   std::vector<base::NodeId> leaving = leaving_voters(configuration);
   if (leaving.size() < 2 || configuration.voters.size() < options_.voters_min + 2) return std::nullopt;
-  // Voters are demoted in pairs, so choose two of the voters that have announced their shutdown. Prefer the two that
-  // have been silent for longest, because a voter that was heard from recently may still be running. If this leader is
-  // stopping too, it sorts last, because it still has to commit the demotion.
+  // Choose two of the stopping voters to demote, so that the number of voters stays odd. Prefer the two that have been
+  // silent for longest, because the others may still be running. This leader is the last choice, because it must commit
+  // the demotion.
   const auto order = [&](base::NodeId id) {
     const auto progress = node.progress().find(id);
     const bool is_self = progress == node.progress().end();
@@ -258,9 +258,9 @@ AutopilotFsm::Decision AutopilotFsm::step_aside(const core::Node& node) const {
                   names + " are away at the same time: they keep their copies and vote again when they are back");
 }
 
-// Proposes to replace a stopped member with the learner that has started under its name with a new disk. The learner
-// must first catch up with the leader, so that the cluster never lacks a voter. It must also stay caught up for a short
-// time, unless the old member has announced its shutdown.
+// Proposes to replace a stopped member with its successor, a learner with the same name and a new disk. The learner
+// must have caught up with the leader, so that it can acknowledge new writes at once. It must also have stayed caught
+// up for a short time, unless the old member announced its shutdown.
 AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node& node) const {
   const Configuration& configuration = node.configuration();
   for (const Member& learner : configuration.learners) {
@@ -292,8 +292,9 @@ AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node
   return std::nullopt;
 }
 
-// Proposes to update a member's address in the Raft configuration to the address at which it now runs. Peers dial the
-// configured address after a restart, and a new member at that address counts as this member's replacement.
+// Proposes to update the Raft configuration when a member has moved to a new address. With the old address, restarted
+// peers would dial the wrong place. A new process at the old address would also be mistaken for the moved member's
+// replacement.
 //
 // A learner's address is not updated if the new address, or the pod name in it, belongs to another member. The learner
 // would then be mistaken for that other member's replacement.
@@ -316,9 +317,9 @@ AutopilotFsm::Decision AutopilotFsm::readdress(const core::Node& node) const {
   return std::nullopt;
 }
 
-// Proposes to demote a stopped voter and promote a learner in its place. This applies only if members have no stable
-// addresses (`is_anonymous`). The leader then cannot tell from an address whether the voter is restarting or has been
-// replaced. It therefore keeps the voter as a learner, which can simply continue if it returns.
+// Proposes to demote a stopped voter and promote a learner in its place, if members have no stable addresses
+// (`is_anonymous`). Without such addresses, the leader cannot tell a restart from a replacement. The voter is therefore
+// demoted instead of removed, so that it can continue as a learner if it returns.
 AutopilotFsm::Decision AutopilotFsm::take_over(base::Instant now, const core::Node& node) const {
   const Member* heir = options_.is_anonymous && !options_.is_manual ? find_heir(node, now) : nullptr;
   if (heir == nullptr) return std::nullopt;
@@ -362,9 +363,9 @@ AutopilotFsm::Decision AutopilotFsm::promote_added(const core::Node& node) const
   return std::nullopt;
 }
 
-// A member whose log has forked from the cluster's history is never removed for its silence, because its disk may hold
-// the only copy of acknowledged writes. In manual mode, the autopilot removes only what it has added itself: a learner
-// that was to replace a voter and was never promoted.
+// Returns whether the autopilot may remove `member` for being unreachable. It never removes a member whose log has
+// diverged from the cluster's, because that log may hold the only copy of acknowledged writes. With manual membership,
+// it removes only a learner that shares its pod name or address with a voter.
 bool AutopilotFsm::may_give_up(const core::Node& node, const Member& member) const {
   if (node.is_forked(member.id)) return false;
   const Configuration& configuration = node.configuration();
@@ -481,17 +482,17 @@ AutopilotFsm::Decision AutopilotFsm::join(base::Instant now, const core::Node& n
     const std::string reason =
         holder == nullptr ? member.name + " asks to join" : member.name + " is back with a new disk";
     auto wanted = decision(MembershipEventKind::join, {{ChangeKind::add_learner, member}}, reason);
-    // Forget the request to join now. If it stayed in `joiners_` and an operator removed the new member right away, the
-    // old request would add the member again. If the proposal fails, the process repeats its request anyway.
+    // Drop the join request as soon as the addition is proposed. Otherwise the stale request could add the member again
+    // right after an operator has removed it. If the proposal fails, the joining member asks again.
     joiners_.erase(id);
     return wanted;
   }
   return std::nullopt;
 }
 
-// Learners are promoted in pairs, to keep the number of voters odd. A learner could thus wait forever for a second
-// learner that is down. To prevent that, it stops expecting a promotion once it has kept up with the leader for twice
-// `options_.stabilization`.
+// Returns whether the learner `id` expects to be promoted soon. `in_step` is how long it has kept up with the leader.
+// Learners are usually promoted in pairs, and the second learner may be down. So the function returns false once
+// `in_step` reaches twice `options_.stabilization`.
 bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configuration, base::Duration in_step) const {
   const Member* self = configuration.find(id);
   if (self == nullptr || !configuration.is_learner(id) || in_step >= 2 * options_.stabilization) return false;
@@ -503,9 +504,11 @@ bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configur
   return takes_place || (has_room && configuration.learners.size() >= wanted);
 }
 
-// Returns true if the stopping member `leaver` should keep running for now, because the cluster cannot serve without
-// it. That is the case if the other reachable voters are not a majority, or if none of them has an intact store.
-// Returns false if waiting cannot help: all other voters together are not a majority, or no other member keeps running.
+// Returns true if the stopping member `leaver` should keep running until more voters are available. It should if the
+// other reachable voters are not a majority, or if none of them has an intact store.
+//
+// There are two exceptions, in which waiting cannot help. Either no other member keeps running, or the configuration
+// has no majority at all without `leaver`.
 bool AutopilotFsm::is_needed(base::Instant now, base::NodeId leaver, const core::Node& node) const {
   const Configuration& configuration = node.configuration();
   const std::vector<Member> members = configuration.members();
@@ -534,9 +537,9 @@ bool AutopilotFsm::may_leave(base::Instant now, base::NodeId leaver, const core:
   }
   if (!node.configuration().is_voter(leaver)) return true;
   if (step_aside(node)) return false;
-  // If the cluster still needs `leaver`, add it to `held_back_`. is_needed() counts a stopping member towards the
-  // majority only if it is in that set. Without the set, two members that stop at once would each assume that the other
-  // is gone, and both would be told to wait, although one of them can stop.
+  // If `leaver` must keep running, record that in `held_back_`. is_needed() then counts it towards the majority,
+  // although it has announced its shutdown. So if two voters stop at once and the cluster needs only one, just the
+  // first has to wait.
   if (is_needed(now, leaver, node)) {
     held_back_.insert(leaver);
     return false;

@@ -37,9 +37,9 @@ class BootstrapFsm {
   // is ignored if the options specify a number, if `expect` is not between 2 and founders_max, or if this member has
   // already accepted a peer's proposal of the initial members.
   bool on_expect_stated(base::Instant now, std::uint32_t expect) { return founding_.on_expect_stated(now, expect); }
-  // Reports the StatefulSet's replica count, and returns true if that changes the number of initial members. The count
-  // is used if the options specify no number, or a smaller one. An existing cluster may have grown to the replica
-  // count. With a smaller number, a few pods with empty disks could bootstrap a second cluster beside it.
+  // Reports the StatefulSet's replica count, and returns true if that changes the number of initial members. The
+  // replica count is used unless the options specify a higher number. A lower number would be unsafe: a few pods with
+  // empty disks could bootstrap a second cluster beside an existing one.
   bool on_replicas(base::Instant now, discovery::Replicas replicas) { return founding_.on_replicas(now, replicas); }
   // Sets the number of initial members after the options were reloaded, and returns true if the number in effect
   // changes immediately. If this member has already accepted a peer's proposal of the initial members, the new number

@@ -17,8 +17,8 @@ void ClosureFsm::on_store(base::ClusterId cluster, const StoredClosure& store, s
   if (store.is_closed) {
     if (!note_.is_closed || store.changed_at > note_.as_of) note_ = {cluster, true, store.applied, 0};
   } else if (store.applied <= told_closed_at_) {
-    // Keep requiring TLS between members. This member's store says that TLS is not required, but the store is still
-    // catching up. A peer has reported that TLS was required at a later log index.
+    // A peer has reported that the cluster requires TLS between members, at a log index not older than this member's
+    // store. Trust that report instead of the store, and keep requiring TLS.
     note_ = {cluster, true, told_closed_at_, 0};
   } else if (note_.is_closed || store.changed_at > note_.as_of) {
     note_ = {cluster, false, store.applied, unix_s + stays_open_seconds};
@@ -28,9 +28,8 @@ void ClosureFsm::on_store(base::ClusterId cluster, const StoredClosure& store, s
 
 void ClosureFsm::on_met(base::ClusterId cluster, const net::PeerInfo& peer) {
   if (!cluster.is_zero() && !peer.cluster.is_zero() && peer.cluster != cluster) return;
-  // A plain-text peer connection shows that the cluster does not require TLS between members. A stranger cannot cause
-  // this conclusion by connecting, because this member accepts plain text only once `is_known_open_` is set. Before
-  // that, the connection must be one that this member opened itself.
+  // A plain-text peer connection shows that the cluster does not require TLS between members. An outsider cannot
+  // trigger this, because incoming plain-text connections are refused until `is_known_open_` is set.
   if (!peer.is_encrypted) is_known_open_ = true;
   if (!peer.is_encrypted || peer.cluster.is_zero() || peer.closure.as_of.is_zero()) return;
   if (!peer.closure.is_closed) {

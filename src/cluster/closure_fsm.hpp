@@ -37,8 +37,8 @@ class ClosureFsm {
   // learned that its cluster allows them. It learns that only over TLS or over a connection that it opened itself.
   [[nodiscard]] bool accepts_plain() const { return !is_closed() && is_known_open_; }
   [[nodiscard]] bool is_held_open(std::int64_t unix_s) const { return unix_s < note_.open_until_unix_s; }
-  // Returns what this member reports to its peers about whether the cluster is closed to plain text, and as of which
-  // log index.
+  // Returns whether the cluster requires TLS between members, and the log index at which this member knew that to be
+  // so. This member sends both values to its peers in the handshake.
   [[nodiscard]] net::Closure closure() const;
   // Returns the state that the caller must store on disk, which records whether the cluster requires TLS between
   // members. It changes only when that requirement is turned on or off.
@@ -47,9 +47,8 @@ class ClosureFsm {
  private:
   runtime::ClosureNote note_;
   base::Index applied_;
-  // Peers report in their handshake whether the cluster requires TLS between members, together with the log index at
-  // which that was true. This is the highest index of any report that TLS is required. It is kept only in memory,
-  // because storing it would cause a disk write for nearly every handshake.
+  // The highest log index at which, according to a peer's handshake, the cluster required TLS between members. It is
+  // kept only in memory, because storing it would cost a disk write for nearly every handshake.
   base::Index told_closed_at_;
   bool is_known_open_;
 };

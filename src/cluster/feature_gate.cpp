@@ -56,15 +56,16 @@ net::Awaitable<std::optional<api::Status>> FeatureGate::require(base::Feature fe
   } else if (is_in_use(feature)) {
     co_return std::nullopt;
   }
-  // A feature may be enabled only if the versions of all members support it. For leases, that check is triggered by the
-  // first client request that needs a lease. The request may reach a member that has not connected to all others yet,
-  // and so does not know their versions. The member therefore asks the leader to do the check and enable leases.
+  // A feature may be enabled only if every member's version supports it. This member learns a peer's version only by
+  // connecting to it, and may not have connected to all peers yet. The leader connects to every member, so it is asked
+  // to enable leases and users. This member checks and enables the other features itself.
   const bool asks_leader = row_of(feature).level == kv::level_leases;
   const base::Duration limit = base::milliseconds(options_.request_timeout_ms);
   const LeaseAnswer answer =
       co_await (asks_leader ? leader_.ask_leader({LeaseStep::enable}, limit) : enable(feature, request_bytes));
   if (answer.refusal == base::Errc::unsupported_version) {
-    // If the leader itself does not support the feature, its reply lists no members, so compute the list here.
+    // The error message names the members that lack the feature. A leader that is too old for the feature does not send
+    // those names, so find them here.
     const std::string missing = answer.missing.empty() ? members_lacking(feature) : answer.missing;
     co_return api::Status{api::GrpcCode::failed_precondition,
                           std::string(row_of(feature).refusal) + "; still missing: " + missing};

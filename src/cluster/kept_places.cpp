@@ -23,9 +23,9 @@ net::Awaitable<void> KeptPlaces::assign(core::Member joiner) {
   const auto place = attributes_.place_kept_at(joiner.name, replica_.node());
   if (!place) co_return;
   auto endpoints = co_await peers_.resolve(*place);
-  // The joining process has an empty disk, so it must not get a node id under which another process has already voted
-  // or stored entries. A deposed leader may not know that this id is in use by now, so confirm the leadership with a
-  // read barrier.
+  // The joining process has an empty disk, so it must not get a node id that has already voted or stored entries. A
+  // deposed leader may not know that another process has taken the reserved id. So confirm the leadership with a read
+  // barrier before assigning the id.
   if (!endpoints || !co_await replica_.read_barrier()) co_return;
   if (!replica_.replica().is_leader() || attributes_.place_kept_at(joiner.name, replica_.node()) != place) co_return;
   (void)co_await rpc_.call_at(rpc::assign, std::move(*endpoints), joiner.id, encode_assignment(place->id));

@@ -1,6 +1,6 @@
 // `member add` returns a node id before the new member runs, and reserves that id for the member's address. On the
 // leader, KeptPlaces assigns the reserved id to the process that starts at that address (docs/decisions/0016). The
-// server owns it once this process belongs to a cluster, and it runs on the replica's thread.
+// server creates a KeptPlaces once this process belongs to a cluster, and uses it on the replica's thread.
 #pragma once
 
 #include <map>
@@ -34,8 +34,8 @@ class KeptPlaces {
   runtime::ReplicaLoop& replica_;
   runtime::Peers& peers_;
   rpc::Client& rpc_;
-  // The processes that wait to be sent the node id that `member add` has reserved for them. It maps each address to the
-  // provisional id that the process uses until then.
+  // Maps the address of each joining process to its provisional node id. Each of these processes still needs the node
+  // id that `member add` has reserved for it.
   std::map<std::string, base::NodeId> joiners_;
   net::Event offered_;
 };

@@ -26,16 +26,16 @@ struct LeaseQuestion {
 struct LeaseAnswer {
   base::Errc refusal{};  // The reason why the leader refused the request, or 0 on success.
   std::int64_t seconds = 0;
-  // The names of the members that do not support leases yet, for an error message. The text has at most
-  // missing_bytes_max bytes.
+  // If the leader refuses to enable leases, the names of the members whose version is too old to support them. The text
+  // is for the client's error message, and has at most missing_bytes_max bytes.
   std::string missing{};
   bool operator==(const LeaseAnswer&) const = default;
 };
 
 inline constexpr std::size_t missing_bytes_max = 2048;
 
-// A Renewal asks the leader to renew leases. A member sends it for its clients when it cannot apply entries in time. It
-// exists since peer protocol 14.
+// Asks the leader to renew leases. A member that lags behind in applying the log sends this request for its clients, so
+// that their leases do not expire. The request requires peer protocol 14.
 struct Renewal {
   std::vector<std::int64_t> leases;  // The ids of the leases to renew, at most renewal_leases_max.
   bool operator==(const Renewal&) const = default;

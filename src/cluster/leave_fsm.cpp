@@ -10,11 +10,11 @@ using base::Errc;
 
 namespace {
 // A member that is being removed first reports that it is not ready, and waits for its clients to move to other
-// members. It waits until no request has arrived for calm_drain_delays times the option drain_delay_ms. The whole wait
-// is limited to drain_delays_max times that option, or less if `member remove` has a short timeout.
+// members. Both constants are multiples of the option drain_delay_ms. The wait ends once no request has arrived for
+// `calm_drain_delays`, or after `drain_delays_max` in total. A short timeout of `member remove` shortens both.
 //
-// This is longer than in a normal shutdown, because the pod is not being deleted. Kubernetes keeps sending clients to
-// it until its readiness probe has failed several times.
+// A removal waits longer than a normal shutdown, because the pod is not being deleted. Kubernetes keeps sending clients
+// to the pod until its readiness probe has failed several times.
 constexpr int calm_drain_delays = 3;
 constexpr int drain_delays_max = 10;
 }  // namespace
@@ -55,15 +55,15 @@ LeaveStep LeaveFsm::after(LeaveStep done, base::Instant now) const {
     case LeaveStep::hand_over:
       return is_finished_ ? LeaveStep::remove : LeaveStep::check;
     case LeaveStep::check:
-      // This is the last point at which this member can go back to serving clients. The leader accepted its removal
-      // earlier, but may refuse it now if another member has failed since and this one is needed for a majority.
+      // The leader has just checked again whether this member can be removed. It refuses if, for example, another voter
+      // has failed since the first check. This is the last step at which this member can go back to serving clients.
       return is_refused_ ? LeaveStep::stay : LeaveStep::finish;
     case LeaveStep::remove:
       if (is_refused_ || now >= give_up_ + last_news_time) return LeaveStep::give_up;
       return LeaveStep::hand_over;
     default:
-      // This member has just answered its last client requests (LeaveStep::finish). It may have been elected leader
-      // during that time, so transfer the leadership once more before requesting the removal.
+      // This member has just answered its last client requests (LeaveStep::finish), and may have been elected leader
+      // while doing so. Transfer the leadership once more before requesting the removal.
       return LeaveStep::hand_over;
   }
 }

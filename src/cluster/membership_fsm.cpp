@@ -23,9 +23,9 @@ PeerAction MembershipFsm::on_peer_seen(base::Instant now, const core::Node& node
   autopilot_.on_heard(peer.node_id, peer.incarnation);
   removal_.on_told(now, node, {peer.node_id, peer.name, peer.commit, peer.members});
   if (node.configuration().contains(peer.node_id)) return PeerAction::note_address;
-  // This peer has the cluster's id but is not in the configuration. If its commit index is zero, it is new and waits to
-  // be added. Otherwise it has received log entries, which only members do, so it is a former member and must not be
-  // added again. The peer detects its removal by itself (RemovalFsm).
+  // This peer has the cluster's id but is not in the Raft configuration. A commit index of zero means that it is new
+  // and waits to be added. A higher one means that it was once a member and has been removed, so do not add it again.
+  // The peer detects its removal by itself (RemovalFsm).
   if (!peer.commit.is_zero() || !may_join(peer, protocol_needed)) return PeerAction::none;
   return on_joiner(now, node, {peer.node_id, peer.advertise});
 }
@@ -61,9 +61,9 @@ bool MembershipFsm::may_join(const founding::PeerInfo& peer, std::uint16_t proto
 void MembershipFsm::on_departures(base::Instant now, const core::Node& node,
                                   const std::vector<core::Departure>& departures) {
   for (const core::Departure& departure : departures) {
-    // Peers may still relay a shutdown announcement that this member made before its restart. Ignore it. A member
-    // forgets another member's announcement when that member reconnects. This member never connects to itself, so it
-    // would consider itself to be stopping forever.
+    // Ignore a shutdown announcement about this member itself, which peers may still relay from before its restart. An
+    // announcement is normally cleared when its sender reconnects. This member never connects to itself, so its own
+    // announcement would never be cleared.
     if (departure.node != node.id()) autopilot_.on_departure(departure);
   }
   note_leaving(now);

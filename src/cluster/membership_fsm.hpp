@@ -54,7 +54,8 @@ class MembershipFsm {
   [[nodiscard]] std::set<base::NodeId> leaving() const;
   // Returns how long ago `node` sent GOODBYE. Returns nullopt if it has sent none, or has returned since.
   [[nodiscard]] std::optional<base::Duration> stopped_for(base::Instant now, base::NodeId node) const;
-  // Returns and clears the warnings for the log. A warning that stays the same is returned only once.
+  // Returns and clears the warning messages that the caller should print for the operator. A repeated warning is
+  // returned only once.
   [[nodiscard]] std::vector<std::string> take_warnings() { return std::exchange(warnings_, {}); }
 
   [[nodiscard]] AutopilotFsm& autopilot() { return autopilot_; }

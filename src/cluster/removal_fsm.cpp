@@ -8,8 +8,8 @@ namespace {
 // A member that hears from no leader for this long may conclude that it is not in the leader's configuration. A leader
 // contacts all its members several times a second.
 constexpr base::Duration silence_min = base::seconds(10);
-// A longer gap between two calls of on_look() means that the process was suspended or that its clock jumped. It could
-// not hear a leader during that gap, so the time without a leader is counted anew.
+// A longer gap between two calls of on_look() means that this process was suspended or that its clock jumped. A
+// suspended process cannot hear a leader, so such a gap restarts the measurement of the time without a leader.
 constexpr base::Duration look_gap_max = base::seconds(1);
 
 }  // namespace
@@ -18,13 +18,13 @@ void RemovalFsm::on_base(const core::Node& node, const core::Configuration& conf
   was_member_ = configuration.contains(node.id());
 }
 
-// Checks whether an applied configuration entry removes this member. That is conclusive only for a leader that has
-// removed itself. A removed follower is never sent the entry that removes it. So a follower that applies such an entry
-// has been added again since, and is replaying the log.
+// Checks whether an applied configuration entry removes this member. Such an entry is conclusive only if this member
+// proposed it as the leader. A follower is never sent its own removal, unless it was added again later and is replaying
+// the log.
 //
-// A leader steps down once its removal is committed, so its role does not identify it here. Its stored vote does,
-// because every leader has voted for itself. In addition, its latest configuration must not contain it. The absence of
-// a leader would prove nothing, because a follower can also fetch entries from other followers.
+// The role cannot identify a removed leader, because the leader steps down once its removal is committed. So check that
+// this member has voted for itself, and is absent from the latest configuration. Checking that there is no leader would
+// not work, because a leaderless follower can fetch entries from other followers.
 void RemovalFsm::on_applied(const core::Node& node, const core::Configuration& configuration) {
   const bool is_member = configuration.contains(node.id());
   const bool is_removed = was_member_ && !is_member && !configuration.is_joint();
@@ -44,10 +44,9 @@ void RemovalFsm::on_look(base::Instant now, const core::Node& node) {
   }
 }
 
-// Concludes that this member has been removed if a peer reports an up-to-date committed configuration that does not
-// contain it. The report is up to date if the peer's commit index has reached the latest configuration entry in this
-// member's log. This member need not know that entry to be committed, because after a restart it learns the commit
-// index only from a leader.
+// Concludes that this member was removed if it is missing from a peer's committed configuration. The peer's report
+// counts only if its commit index has reached the latest configuration entry in this member's log. This member's own
+// commit index is not a good reference, because it stays low after a restart until a leader makes contact.
 void RemovalFsm::on_told(base::Instant now, const core::Node& node, const CommittedMembers& told) {
   if (told.members.empty() || told.commit < node.configuration_index()) return;
   const bool names_self = std::any_of(told.members.begin(), told.members.end(),
@@ -57,16 +56,16 @@ void RemovalFsm::on_told(base::Instant now, const core::Node& node, const Commit
   if (was_named || is_forgotten(now, node, told)) how_ = told.name + " says so";
 }
 
-// Returns true if this member holds log entries, but the cluster does not know it as a member. It then has to start
-// over, because a leader only adds members with an empty log.
+// Returns true if this member holds log entries although the cluster does not list it as a member. It must then start
+// over, because a leader adds only members with an empty log.
 //
-// This can happen because a leader sends its log or a snapshot to a new member before the entry that adds the member is
-// committed. If another leader overwrites that entry, no configuration has ever contained the member. It also happens
-// to a member that applied its removal and was restarted before it could exit.
+// There are two causes:
+// 1. A leader sent entries to this new member, but the entry that added the member was overwritten before it committed.
+// 2. This member applied its removal, and was restarted before it could exit.
 //
-// The entry that adds this member may still be in flight. To rule that out, the function waits until most members
-// answer this member's HELLO, and yet no leader has contacted it for silence_min. A reachable majority would have
-// elected a leader by then, and a leader contacts every member that it knows.
+// The entry that adds this member may also still be in flight. To rule that out, most members must have answered this
+// member's HELLO, and no leader may have made contact for silence_min. A reachable majority would have elected a leader
+// by then, and a leader contacts all its members.
 bool RemovalFsm::is_forgotten(base::Instant now, const core::Node& node, const CommittedMembers& told) {
   if (node.log().last_index().is_zero() || !without_leader_since_) return false;
   if (told.commit < node.known_committed()) return false;

@@ -30,9 +30,8 @@ std::string_view domain_of(std::string_view host) {
   return dot == std::string_view::npos ? std::string_view() : host.substr(dot + 1);
 }
 
-// Merges one member's report about a cluster into the facts collected so far. Once any member has reported data, the
-// cluster permanently counts as holding data. The first known bootstrap time is kept, because a cluster has only one
-// and not every member knows it.
+// Merges one member's report about a cluster into the facts collected so far. A flag such as `has_data` stays set once
+// any report has set it. Some members do not know the cluster's bootstrap time, so the first non-zero time is kept.
 void merge(founding::ClusterFacts& into, const founding::ClusterFacts& from) {
   if (!from.is_stated) return;
   into.is_stated = true;
@@ -67,9 +66,9 @@ PeerInfo RollCallFsm::own_info() const {
   info.cluster = own_facts();
   info.cluster.is_outranked = status_.is_outranked;
   info.members = view_.members;
-  // `view_.members` can be empty, for example with a damaged store. Report the cluster's initial members instead only
-  // while nothing after log index 1 is committed. With a later commit index, peers would take that list for the current
-  // configuration, and those that joined later would conclude that they were removed.
+  // `view_.members` can be empty, for example with a damaged store. The cluster's initial members are a valid
+  // substitute only until an entry after index 1 is committed. After that, a newer member might not find itself in the
+  // list, and conclude that it was removed.
   const bool is_at_first_entry = view_.commit <= base::Index(1);
   if (info.members.empty() && options_.has_founded && is_at_first_entry) info.members = first_members_;
   return info;
@@ -171,17 +170,17 @@ bool RollCallFsm::is_only_member() const {
   return members.size() == 1 && members.front().id == self_.node_id;
 }
 
-// Returns true if the peer that sent `info` belongs to the same service as this member. Discovery must list the peer at
-// its advertised address. Merely being in contact proves nothing, because pod addresses are reused. A member of another
-// Helm release may have an old address of this pod, or this pod may have an old address of that release.
+// Returns true if the peer that sent `info` was deployed for the same cluster as this member. In general, this member's
+// peer discovery must currently list that peer. Receiving a message is not enough, because pod IPs are reused. A pod of
+// an unrelated cluster may thus reach this member by accident.
 bool RollCallFsm::is_of_this_service(const PeerInfo& info) const {
   const auto address = base::parse_host_port(info.advertise);
   if (!address || info.token != self_.token) return false;
   if (const auto known = book_.discovered.find(*address); known != book_.discovered.end())
     return known->second.is_current;
-  // A member that was restored alone may have a static peer list that contains only itself. Treat the peer as part of
-  // the same service anyway if the peer's Raft configuration contains this member's address. That is reliable, because
-  // an operator chooses the addresses in a static list, so they are not reused like pod addresses.
+  // A member that was restored alone may have a static peer list that contains only itself. In that case, return true
+  // if the Raft configuration in `info` contains this member's address. The match is no accident, because static
+  // addresses are not reused like pod IPs.
   if (book_.is_list && options_.is_restored && is_only_member() &&
       std::ranges::find(info.members, self_.advertise, &core::Member::name) != info.members.end()) {
     return true;
@@ -208,28 +207,27 @@ void RollCallFsm::note_other_cluster(base::Instant now, const PeerInfo& info) {
   if (other.who.empty()) other.who = info.name + " at " + info.advertise;
   other.heard_at = now;
   if (other.addresses.size() < core::configuration_members_max) other.addresses.insert(info.advertise);
-  // The peer belongs to a different cluster, which may be serving the same clients as this member's cluster. Assume
-  // that only if the peer reports a Raft configuration. A peer without one has adopted that cluster's id but was never
-  // added, so its cluster may no longer exist.
+  // This peer has a different cluster id. Treat its cluster as a competitor for this member's clients only if the peer
+  // reports a Raft configuration. Without one, the peer is merely waiting to join a cluster that may no longer exist.
   if (!info.members.empty() && is_of_this_service(info)) {
     other.rival_at = now;
     merge(other.facts, info.cluster);
     other.facts.is_lone = founding::facts_of(info).is_lone;
-    // If two clusters run behind one service, only one keeps serving clients, and having a leader counts in a cluster's
-    // favour. That choice must not flip during an election, so remember for each cluster that it has had a leader.
+    // If two clusters run behind one service, only one keeps serving clients. Having a leader is one criterion for that
+    // choice. The choice must not flip during an election, so `has_leader` stays set once it is true.
     //
-    // This member forgets that about its own cluster when it restarts. It recovers the fact from the peer: if the peer
-    // is a single-member cluster that has stopped serving (`is_outranked`), this member's cluster is assumed to have
-    // had a leader.
+    // `has_led_beside` is the same flag for this member's cluster, and a restart clears it. Set it again if the other
+    // cluster has a single member and has already stopped serving. That cluster is assumed to have yielded because this
+    // one had a leader.
     other.facts.has_leader = other.facts.has_leader || info.cluster.has_leader;
     other.has_led_beside = other.has_led_beside || (other.facts.is_lone && info.cluster.is_outranked);
   }
   judge_other_clusters(now);
 }
 
-// Handles a peer that no longer belongs to the cluster that it reported earlier, as after an operator has wiped its
-// data directory. Removes its address from that cluster's entry in `other_clusters_`, and drops the entry if no address
-// is left.
+// Removes the address of the peer in `info` from every entry of `other_clusters_` except that of the peer's current
+// cluster. An entry without addresses is dropped. A peer can change clusters if, for example, an operator wipes its
+// data directory.
 void RollCallFsm::forget_replaced_member(base::Instant now, const PeerInfo& info) {
   const std::size_t forgotten = std::erase_if(other_clusters_, [&](auto& item) {
     return item.first != info.cluster_id && item.second.addresses == std::set{info.advertise};

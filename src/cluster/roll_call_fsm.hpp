@@ -25,8 +25,8 @@ struct RollCallOptions {
   // The shortened interval between HELLO requests that applies after discovery has found a new peer.
   base::Duration poll_min = base::milliseconds(250);
   base::Duration exchange_timeout = base::seconds(2);
-  // A new member adopts a cluster's id first, and is added to its configuration later. If it hears from no member of
-  // that cluster for this long in between, it assumes that the cluster no longer exists.
+  // The timeout for a new member that is waiting to be added to a cluster. If it hears from no member of that cluster
+  // for this long, it assumes that the cluster no longer exists.
   base::Duration orphan_after = base::seconds(30);
   // True if the cluster was created from an earlier cluster's data (see ClusterFacts::is_rebuilt).
   bool is_rebuilt = false;
@@ -65,9 +65,9 @@ class RollCallFsm {
   [[nodiscard]] bool has_asked_all() const;
   // Returns the state that this member reports in HELLO about itself and its cluster.
   [[nodiscard]] founding::PeerInfo own_info() const;
-  // Returns true if `peer` wants to join this cluster but must not be added. If the same group of peers has
-  // accidentally formed two clusters, one of the two stops serving clients. That cluster must not add new members,
-  // because they could then no longer join the cluster that still serves.
+  // Returns true if `peer` wants to join this cluster but must not be added. This applies once this cluster has stopped
+  // serving clients in favour of a second cluster behind the same service. New members must stay free to join that
+  // second cluster.
   [[nodiscard]] bool keeps_out(const founding::PeerInfo& peer) const;
 
  private:
@@ -83,8 +83,8 @@ class RollCallFsm {
     // The advertised addresses of the peers that have reported belonging to this other cluster.
     std::set<std::string> addresses;
     base::Instant heard_at;
-    // The last time that this member heard from a member of the other cluster that its own peer discovery also lists.
-    // If this is set, both clusters run behind the same service, so clients may reach either of them.
+    // The last time at which this member heard from a peer that belongs to the other cluster but is also listed by
+    // discovery. If this is set, both clusters run behind the same service, so clients may reach either of them.
     std::optional<base::Instant> rival_at;
     // True if this member's own cluster has had a leader at any time since this member discovered the second cluster.
     // It helps to decide which of the two clusters keeps serving clients.
@@ -100,8 +100,9 @@ class RollCallFsm {
   void judge_other_clusters(base::Instant now);
   void note_configured(base::Instant now, const founding::PeerInfo& info);
   void maybe_orphaned(base::Instant now);
-  // Returns true if no peer has reported a configuration for `orphan_after`, and every existing pod answers without a
-  // configuration.
+  // Returns true if the cluster that this member is waiting to join appears to have no members left. A member includes
+  // the Raft configuration in its HELLO messages. So no peer may have sent one for `orphan_after`, and every discovered
+  // pod must have answered without one.
   [[nodiscard]] bool is_deserted(base::Instant now) const;
   void maybe_ask(base::Instant now);
   [[nodiscard]] base::Instant next_ask() const;
@@ -129,9 +130,9 @@ class RollCallFsm {
   std::optional<base::Instant> told_leader_at_;
   std::map<base::ClusterId, OtherCluster> other_clusters_;
   base::Instant begun_;
-  // A joining member uses the next two fields to detect that its cluster has disappeared before adding it. It concludes
-  // that if no peer has reported a Raft configuration for a long time, and the peers that answer have none. The fields
-  // hold the time of the last such report, and the addresses that have answered without a configuration.
+  // A joining member uses the next two fields to detect that the cluster no longer exists (see is_deserted()). The
+  // first is the last time at which any peer reported a Raft configuration. The second holds the addresses of the peers
+  // that have answered without one.
   base::Instant configured_heard_at_;
   std::map<base::HostPort, base::Instant> empty_answers_;
   bool is_orphaned_ = false;

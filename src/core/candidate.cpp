@@ -34,9 +34,9 @@ void Node::campaign(bool pre_vote, bool transfer) {
     own_vote_token_ = 0;
   }
   restart_election_timer();
-  // If the log is not durable yet, the vote requests wait until it is. Voters grant their votes based on the last log
-  // entry that a request states. After a crash, this member could otherwise campaign for the same term with a shorter
-  // log, and count a delayed vote that was granted for the longer one.
+  // Send real vote requests only once the log is durable, because voters judge the candidate by its last entry. If a
+  // crash lost that entry, this member could campaign for the same term with a shorter log. It might then count a
+  // delayed vote that was granted for the longer log.
   const bool is_log_durable = pending_persists_.empty() && persist_from_ > log_.last_index();
   auto& requests = pre_vote || is_log_durable ? output_.messages : output_.after_persist;
   for (const Member& member : configuration().members()) {

@@ -43,9 +43,9 @@ bool Node::is_leader_recent() const {
   return heard_leader_ && now_ - leader_contact_ < options_.election_timeout;
 }
 
-// Returns true if the cached entries have reached their memory limit while some are not durable or wait to be applied.
-// Such entries cannot be evicted, so a stalled disk or a long apply would let them grow without bound. Entries that are
-// durable but uncommitted do not trigger the limit, because the next entry may be the one that commits them.
+// Returns true if the in-memory log cache is over its limit and is waiting for the disk or the store. An entry cannot
+// be evicted until it is durable and applied, so the cache would otherwise grow without bound. Waiting only for a
+// commit does not count, because that commit may require appending one more entry.
 bool Node::is_memory_full() const {
   return (log_.durable_index() < log_.last_index() || (is_apply_busy_ && applied_ < committed_)) &&
          log_.cached_bytes() >= options_.cache_bytes_max + options_.uncommitted_bytes_max;
@@ -105,9 +105,9 @@ void Node::on_append(const Message& message, AppendRequest request) {
 void Node::on_heartbeat(const Message& message, const Heartbeat& heartbeat) {
   WW_ASSERT_MSG(role_ != Role::leader, "two leaders in one term");
   follow(message.from);
-  // The leader caps `heartbeat.commit` at the last entry that it knows to match this member's log. That knowledge may
-  // predate a restart of this member, which may now run on an older disk. So the value is trusted only after an append
-  // of this term has matched.
+  // The leader caps `heartbeat.commit` at the last entry that it believes this follower has. That belief is wrong if
+  // this follower has restarted from an older copy of its disk. So use `heartbeat.commit` only once an append of this
+  // term has matched since the restart.
   if (matched_term_ == hard_state_.term && heartbeat.commit <= log_.last_index()) set_committed(heartbeat.commit);
   known_committed_ = std::max(known_committed_, heartbeat.leader_commit);
   releasable_ = std::max(releasable_, std::min(heartbeat.released, committed_));

@@ -1,17 +1,18 @@
-// Detects and handles forks, in which another member's log holds a different committed history (docs/decisions/0011). A
-// fork arises when a majority is restored from older copies of its disks and commits new entries while the member with
-// the newer disk is unreachable. Plain Raft would splice the two logs or overwrite one of them, although both hold
-// acknowledged writes. So the two members ignore each other until an operator has chosen a history. A side that has a
-// majority keeps working.
+// Detects and handles forks, in which two members' logs hold different committed histories (docs/decisions/0011). For
+// example, two of three members are restored from older copies of their disks. They commit new entries while the third
+// member, which kept its disk, is unreachable.
+//
+// Plain Raft would splice the two logs or overwrite one of them, although both hold acknowledged writes. Instead, the
+// two sides ignore each other until an operator has chosen a history. A side that has a majority keeps working.
 #include <algorithm>
 
 #include "core/node.hpp"
 
 namespace whitewater::core {
 
-// Returns the highest index of this log that is known to be committed. After a restart, this can exceed the commit
-// index, which is not persisted. `acknowledged_` is persisted and lists only committed entries, so it may prove a
-// higher index.
+// Returns the highest index of this log that is known to be committed. The commit index is not persisted, so it may be
+// too low after a restart. This function therefore also uses `acknowledged_`, the persisted record of the newest
+// committed entry that each member has acknowledged.
 Index Node::surely_committed() const {
   const std::optional<EntryId> noted = acknowledged_.of(options_.id);
   return noted && log_.matches(noted->index, noted->term) ? std::max(committed_, noted->index) : committed_;
@@ -40,9 +41,9 @@ void Node::note_lineage(NodeId member, const Testimony& testimony) {
   forks_.erase(member);
 }
 
-// Checks again whether this member's log has diverged from a peer's, using the summary of log terms that each peer sent
-// in its handshake. A divergence is detectable only once both sides have committed an entry after it, which may happen
-// after the handshake.
+// Checks again whether this member's log has diverged from a peer's, using the log summary from each peer's handshake.
+// Differing entries prove a divergence only once both sides have committed them. This member may have committed more
+// entries since the handshake.
 void Node::look_for_forks() {
   const Lineage own = lineage();
   for (const auto& [member, told] : told_lineages_) {
@@ -63,9 +64,9 @@ bool Node::note_contradiction(NodeId leader, Index index, Term term) {
   return true;
 }
 
-// Returns true if the sender's committed log is known to diverge from this member's. If that finding came from an
-// append request, it expires once the sender has reached a later term, and the function returns false. If the logs
-// still diverge, the sender's next append request reveals that again.
+// Returns true if the sender's committed log is known to diverge from this member's. A divergence that was detected in
+// an append request is forgotten once the sender reaches a later term. If the logs still diverge, the next append
+// request reveals it again.
 bool Node::is_from_other_history(const Message& message) {
   const auto fork = forks_.find(message.from);
   if (fork == forks_.end()) return false;
@@ -79,25 +80,24 @@ void Node::add_fork(NodeId member, Fork fork) {
   forks_.insert_or_assign(member, fork);
   log_ends_.on_gone(member);
   if (leader_ == member) become_follower(hard_state_.term, NodeId{});
-  // `missing_` is a committed entry that this member has heard of and is waiting to receive. Stop waiting if that entry
-  // is in `member`'s log, at or after the index at which the two logs diverge. It then belongs to `member`'s history,
-  // from which this member accepts no entries.
+  // `missing_` is a committed entry that this member is waiting to receive. Stop waiting if that entry belongs to the
+  // diverged part of the peer's log, because this member will never accept it.
   const auto told = told_lineages_.find(member);
   if (missing_ && missing_->entry.index >= fork.index && told != told_lineages_.end() &&
       told->second.term_at(missing_->entry.index) == missing_->entry.term) {
     missing_.reset();
   }
-  // This member's log has diverged from `member`'s, and an operator must compare their stores to choose which to keep.
-  // So commit every entry that is known to be committed, to bring this store up to date. No leader may ever do that,
-  // because the members that agree with this one may be a minority.
+  // After a divergence, an operator compares the two members' stores to choose one, so this store should be up to date.
+  // Advance the commit index as far as is known to be safe. Do not wait for a leader, because this side may be a
+  // minority that can never elect one.
   set_committed(surely_committed());
 }
 
-// Records that `member` was restored from an older copy of its disk if its log ends before an entry that it once
-// acknowledged. `last` is the last entry of its log, as reported in its handshake.
+// Detects that `member` was restored from an older copy of its disk. The evidence is that its log, which ends at
+// `last`, lacks an entry that it once acknowledged.
 //
-// The check is skipped while there is a leader. The member may then have received and acknowledged entries after it
-// sent the handshake, which would look like a loss.
+// The check is skipped while there is a leader. `last` comes from a handshake, and the member may have acknowledged
+// newer entries since then.
 void Node::note_restored_disk(NodeId member, EntryId last) {
   if (!leader_.is_zero()) return;
   const std::optional<EntryId> acknowledged = acknowledged_.of(member);

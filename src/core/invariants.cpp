@@ -40,8 +40,8 @@ void Invariants::check_delta(const Snapshot& earlier, const Snapshot& later) {
   WW_ASSERT(later.hard_state.term >= earlier.hard_state.term);
   WW_ASSERT(later.committed >= earlier.committed);
   WW_ASSERT(later.applied >= earlier.applied || earlier.is_store_damaged);
-  // The term of the last entry is allowed to decrease, because a new leader may replace the end of the log piece by
-  // piece (thesis §3.5). It must only never exceed the current term.
+  // The last entry's term must not exceed the current term. It may decrease, however, because a new leader can replace
+  // the end of the log piece by piece (thesis §3.5).
   WW_ASSERT(later.last_term <= later.hard_state.term);
   if (later.hard_state.term == earlier.hard_state.term) {
     // A member votes at most once per term (thesis §3.4).

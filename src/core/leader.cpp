@@ -126,9 +126,8 @@ void Node::send_heartbeat(NodeId id, const Progress& progress, std::uint64_t rou
 
 void Node::send_heartbeats(bool is_due) {
   heartbeat_deadline_ = now_ + options_.heartbeat_interval;
-  // Stop holding back new entries for batching. They are normally released when the leader's disk write completes or
-  // the follower acknowledges the previous append. Neither may ever happen if the disk has stalled or a message was
-  // lost, so each heartbeat releases them too.
+  // Release the new entries that were held back for batching. Normally a completed disk write or a follower's
+  // acknowledgement releases them. The heartbeat is a fallback for a stalled disk or a lost message.
   is_gathering_ = false;
   is_round_narrow_ = false;
   narrow_rounds_ = 0;
@@ -176,8 +175,7 @@ base::Result<void> Node::append_proposal(Proposal proposal) {
 // 2. The change promotes a learner that does not keep up with the log.
 // 3. No majority of the new configuration is responding, so nothing could commit under it.
 // 4. No voter of the new configuration has an intact store, so the last intact copy would leave the cluster.
-// 5. The change adds a member while the cluster's only store is damaged. The new member could not get a snapshot. Also,
-//    a damaged store keeps serving clients only while no other member could supply an intact copy.
+// 5. The change adds a member while the cluster's only store is damaged, so the new member could not get a snapshot.
 base::Result<Configuration> Node::check_change(const ConfigurationChange& change) const {
   if (role_ != Role::leader) return base::make_error_code(base::Errc::not_leader);
   if (transfer_target_) return base::make_error_code(base::Errc::no_leader);
@@ -325,9 +323,9 @@ void Node::replicate() {
     // index to answer its own clients, because the same append carries that index.
     const bool waits = progress.commit_sent() < std::min(progress.awaited(), committed_);
     if (waits || !gathers_for(progress)) send_window(id, progress);
-    // If this follower and the leader form a majority, tell the follower which of the writes that it forwarded are now
-    // durable on the leader. It can then commit them without another round trip. This append has no entries, so it
-    // needs no room in the flow-control window.
+    // A follower that forms a majority with the leader can commit an entry as soon as both disks have it. So send an
+    // empty append that reports how far the leader's log is durable. An empty append needs no room in the flow-control
+    // window.
     if (!due_promise(id, progress).is_zero()) send_append(id, progress, {});
   }
   if (!is_gathering_ || gathered_bytes_ >= options_.gathered_bytes_max) gathered_bytes_ = 0;
@@ -441,9 +439,9 @@ Index Node::replicated_index() const { return role_ == Role::leader ? quorum_mat
 void Node::maybe_commit() {
   const Index index = quorum_match(log_.durable_index());
   if (index <= committed_ || !log_.matches(index, hard_state_.term)) return;
-  // During a burst of writes, the leader waits until `burst_end_` for new entries that can carry the commit index to
-  // the followers. Wait longer if many entries were just committed. Answering all their clients takes longer, so the
-  // next writes arrive later.
+  // During a burst of writes, the leader delays sending the commit index until `burst_end_`, hoping to send it with new
+  // entries. Extend that delay after a large commit. Responding to many clients takes longer, so those clients send
+  // their next writes later.
   const auto delays = std::clamp<std::uint64_t>((index - committed_) / entries_per_notice_delay, 1, notice_delays_max);
   burst_end_ = now_ + options_.commit_notice_delay * static_cast<int>(delays);
   set_committed(index);

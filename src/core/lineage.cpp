@@ -23,11 +23,11 @@ std::uint32_t stamp_of(const Entry& entry) {
   return std::max<std::uint32_t>(base::crc32c(bytes), 1);
 }
 
-// Stores the checksum of `entry` in `spans[at]` if `entry` is the second entry of its term. After disks are restored
-// from older copies, a term can be used again by a different leader. Both leaders begin with the same no-op, so only
-// the second entry tells them apart.
+// Stores the checksum of `entry` in `spans[at]` if `entry` is the second log entry of its term. After a restore from
+// older disks, two leaders may have used the same term. Every term starts with an identical no-op, so the second entry
+// is the first that can tell their logs apart.
 //
-// `spans[at]` is known to begin with the first entry of its term only if it directly follows `spans[at - 1]`.
+// If there is a gap before `spans[at]`, the start of the term is unknown, and no checksum is stored.
 void stamp_if_second(std::vector<TermSpan>& spans, std::size_t at, const Entry& entry) {
   TermSpan& span = spans[at];
   if (entry.index == span.first.next() && at > 0 && spans[at - 1].last.next() == span.first)
@@ -42,9 +42,8 @@ void Lineage::append(const Entry& entry) {
 }
 
 void Lineage::extend(Index first, Index last, Term term) {
-  // `spans` holds the index range of each term in the log, and the entries being added have the term `term`. Terms
-  // never decrease along a log. So a span with a greater term describes entries that this member no longer has, and is
-  // dropped.
+  // Drop the index ranges of terms greater than `term`. Terms never decrease along a log, so those ranges cannot
+  // precede the entries being added. They must be left over from entries that were replaced.
   while (!spans.empty() && spans.back().term > term) spans.pop_back();
   if (!spans.empty() && spans.back().term == term) {
     spans.back().last = last;

@@ -57,9 +57,8 @@ struct LogStart {
   std::deque<Entry> entries;
 };
 
-// Rebuilds the summary of which index range of `log` has which term, after a restart. `noted` is the summary that the
-// member last saved to disk. It supplies only what the log no longer shows: the terms of compacted entries, and the
-// checksums of entries that are not in memory.
+// Rebuilds the Lineage (the index range of each term) from `log` after a restart. `noted` is the Lineage that was last
+// saved to disk. It supplies the terms of compacted entries, and the checksums of entries that are not in memory.
 [[nodiscard]] Lineage lineage_of(const LogStart& log, const Lineage& noted, Index committed);
 
 // Returns the first index at which the two logs are known to differ, or nullopt if both may belong to the same history.

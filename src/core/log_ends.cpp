@@ -6,9 +6,8 @@
 namespace whitewater::core {
 namespace {
 
-// The maximum number of peers for which LogEnds remembers where their log ended at the first handshake. That position
-// lets a candidate win this member's vote without the entries that the peer created later as leader. Omitting a peer is
-// safe, because a candidate then simply needs all of that peer's entries.
+// The maximum number of peers in LogEnds::histories_, which records each peer's last log entry at its first handshake.
+// Leaving a peer out is safe, because that record only relaxes the conditions for granting a vote (see binding_end()).
 constexpr std::size_t histories_max = 1024;
 
 }  // namespace
@@ -48,14 +47,14 @@ void LogEnds::on_leader(NodeId leader, Term term) {
   }
 }
 
-// This member votes only for a candidate that has the entries of every reachable member. This function returns how much
-// of `member`'s log that rule covers. It is normally the entire log, whose last entry is `end`.
+// Returns how much of the log of `member` a candidate must have to get this member's vote. `end` is the last entry of
+// that log, and is normally the result. The purpose is to protect entries that this member may have acknowledged and
+// then lost in a restart.
 //
-// The rule protects entries that this member may have acknowledged and then lost in a restart. So if `member` is the
-// leader, it covers only:
-// 1. The entries that the leader held at its first handshake with this process.
-// 2. The entries that the leader inherited from earlier leaders. This member already has them if its last entry, `own`,
-//    is from one of the leader's terms.
+// If `member` is the leader, a candidate needs only these entries:
+// 1. Those that the leader held at its first handshake with this process.
+// 2. Those that the leader inherited from earlier leaders. This case is skipped if this member's last entry, `own`, is
+//    from one of the leader's terms, because this member then has them.
 // The leader created all other entries after this process started, so the restart cannot have lost them.
 EntryId LogEnds::binding_end(NodeId member, EntryId end, EntryId own) const {
   const auto history = histories_.find(member);

@@ -1,11 +1,11 @@
-// LogEnds tracks the last log entry of each other member, for as long as that member responds. This member does not
-// vote for a candidate whose log is older than one of those logs (docs/decisions/0011). The reason is that this member
-// may have restarted on an older copy of its disk. It may thus have helped to commit entries that only another member's
-// log still shows.
+// LogEnds tracks the last log entry of each reachable peer. This member refuses to vote for a candidate whose log is
+// older than any of those peers' logs (docs/decisions/0011). This guards against a restart from an older copy of this
+// member's disk. After such a restart, this member may lack entries that it helped to commit, so Raft's usual log
+// comparison is not enough.
 //
-// There is one exception. A candidate need not have the entries that the leader created after this process first
-// connected to that leader. This member cannot have lost those entries in its restart, because they did not exist yet.
-// So if a leader fails to replicate its last entries, its followers can still elect a new leader.
+// The rule exempts entries that the leader created after this process first connected to it, because the restart cannot
+// have lost those. Without the exemption, a reachable leader that fails to replicate its newest entries would block the
+// election of a successor.
 //
 // LogEnds is plain data that Node owns, and it is never stored on disk.
 #pragma once
@@ -20,8 +20,8 @@ namespace whitewater::core {
 
 class LogEnds {
  public:
-  // This member votes only for candidates whose logs are as up to date as those of all reachable members. A member
-  // counts as unreachable once it has missed two polls for its last log entry and has been silent for `patience`.
+  // This member periodically asks each peer for its last log entry. A peer counts as unreachable once it has missed two
+  // such requests and has been silent for `patience`.
   explicit LogEnds(base::Duration patience) : patience_(patience) {}
 
   // Records the last log entry that `member` reported in a handshake. A handshake does not make an unreachable member
@@ -31,8 +31,8 @@ class LogEnds {
   // Records the result of one polling round. `answers` holds the last log entry of each member that responded, and
   // `own` is the last entry of this member's log.
   void on_round(base::Instant now, const std::map<NodeId, EntryId>& answers, EntryId own);
-  // Forgets the last log entry that `member` reported, so that candidates no longer need it to get this member's vote.
-  // Call it when `member` has exited or its log has diverged from this member's.
+  // Forgets the last log entry that `member` reported. This member then no longer compares candidates' logs with that
+  // entry when it votes. Call it when `member` has exited or its log has diverged from this member's.
   void on_gone(NodeId member) { told_.erase(member); }
 
   // Records that another member campaigns in this term, and where its log ends.
@@ -40,10 +40,9 @@ class LogEnds {
   // Records that this member has heard from `leader`, which leads in `term`.
   void on_leader(NodeId leader, Term term);
 
-  // Returns the entry that a candidate's log must reach to get this member's vote. This is the end of the most
-  // up-to-date log among the other reachable members. The leader's log counts only up to binding_end(), which leaves
-  // out the entries that it created after this process started. The index is 0 if no other member is reachable. `own`
-  // is the last entry of this member's log.
+  // Returns the entry that a candidate's log must reach to get this member's vote, or index 0 if no peer is reachable.
+  // This is normally the newest last entry among the reachable peers; binding_end() describes an exception for the
+  // leader. `own` is the last entry of this member's log.
   [[nodiscard]] EntryId newest(EntryId own) const;
 
  private:
@@ -63,7 +62,7 @@ class LogEnds {
     // request of that election, and is unset if this member did not receive that request.
     std::optional<EntryId> elected_with;
   };
-  // What this process has learned about another member's log since it started.
+  // Facts about one peer's log, collected since this process started.
   struct History {
     EntryId first_end;  // The last log entry that the peer reported in its first handshake since this process started.
     Term campaign_term{};

@@ -14,8 +14,8 @@ namespace whitewater::core {
 
 enum class ChangeKind : std::uint8_t {
   add_learner = 1,  // Adds a member that receives the log but does not vote.
-  promote = 2,      // Makes a learner that has caught up a voter.
-  demote = 3,       // Makes a voter a learner.
+  promote = 2,      // Turns a learner into a voter. The learner must have caught up.
+  demote = 3,       // Turns a voter into a learner.
   remove = 4,       // Removes a voter or a learner.
   // Changes a member's address. Only the leader proposes this kind, so it is never encoded for forwarding.
   readdress = 5,

@@ -134,7 +134,8 @@ using MessageBody = std::variant<AppendRequest, AppendResponse, Heartbeat, Heart
   return std::holds_alternative<Pulse>(body) || std::holds_alternative<PulseAnswer>(body);
 }
 
-// An amount of free log space that counts as unlimited, because a leader never has this many uncommitted bytes.
+// Members report at most this much free log space to the leader. A higher value would change nothing, because the
+// leader never has this many bytes of uncommitted entries to send.
 inline constexpr std::uint32_t ample_room_bytes = 128U << 20;
 
 // The status that a member attaches to each response to an append, a heartbeat or a vote request.

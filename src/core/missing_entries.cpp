@@ -3,9 +3,9 @@
 // still relies on. A member cannot tell whether that has happened, so every member follows two rules:
 // 1. It does not help to elect a candidate that lacks an entry known to be committed. Every legitimate leader holds
 //    that entry.
-// 2. It does not help to elect a candidate whose log is older than the log of a member that still responds. That member
-//    may be unable to lead, so a member without a leader fetches the newer log itself. LogEnds describes the only
-//    exemption.
+// 2. It does not help to elect a candidate whose log is older than that of a reachable member. LogEnds describes the
+//    only exemption. This rule would block all elections if the member with the newest log could not lead. To prevent
+//    that, members without a leader fetch the newer entries from that member.
 // The member's new acknowledgements count as usual, because it acknowledges only what its disk holds now.
 #include <algorithm>
 
@@ -65,8 +65,8 @@ void Node::note_known_term(Term term) {
     if (role_ != Role::candidate) abstain(term);
     return;
   }
-  // With lease_reads, a member that has heard from a leader must not vote until one election timeout has passed.
-  // become_follower() would lift that restriction with the new term, so restore it afterwards.
+  // With lease_reads, a member must not vote for one election timeout after it has heard from a leader. `heard_leader_`
+  // enforces that wait. become_follower() clears the flag in a new term, so save and restore it.
   const bool has_promised = heard_leader_ && options_.lease_reads;
   become_follower(term, NodeId{});
   heard_leader_ = has_promised;
@@ -124,14 +124,14 @@ void Node::on_fetched(base::Instant now, Fetched fetched) {
   fetched_commit_ = committed_;
 }
 
-// Checks at startup whether the log has lost committed entries. It compares the log with `acknowledged_`, which is
-// saved separately and holds the newest committed entry that each member has acknowledged. This detects a lost log tail
+// Checks at startup whether the log has lost committed entries. `acknowledged_` is saved separately from the log, and
+// lists recently committed entries. If the log lacks one of them, that entry is recorded as missing. This check works
 // even while all other members are down.
 void Node::note_lost_entries() {
   for (const auto& [member, entry] : acknowledged_.all()) {
-    // Check only what the current members have acknowledged. An entry that any other node acknowledged may date from
-    // before a force-new-cluster, or from the cluster that this data was copied from. This cluster would never have
-    // such an entry.
+    // Skip the acknowledgements of nodes that are not in the configuration. They may date from before a
+    // force-new-cluster, or from the cluster that this data was copied from. This member would wait forever for such an
+    // entry.
     if (member == options_.id || configuration().contains(member)) note_missing(entry, member == options_.id);
   }
   // If the disk has lost a committed entry, it may have lost the current term as well. Move up to that entry's term, so

@@ -132,8 +132,8 @@ bool Node::is_message_of_current_term(const Message& message) {
   const auto* vote_request = std::get_if<VoteRequest>(&message.body);
   const auto* vote_response = std::get_if<VoteResponse>(&message.body);
   if (message.term < hard_state_.term) {
-    // These two responses to this member's requests stay valid even if the sender's term is outdated. A rejected
-    // proposal was still not appended, and a read index was still confirmed after the read began.
+    // Accept these two responses even from an older term. A term change does not alter the fact that a proposal was
+    // rejected, or that a read index was confirmed.
     if (is_body<ForwardRejected>(message) || is_body<ReadIndexResponse>(message)) return true;
     answer_stale(message);
     return false;
@@ -242,9 +242,9 @@ void Node::set_term(Term term) {
 void Node::become_follower(Term term, NodeId leader) {
   if (role_ == Role::leader) {
     note_acknowledged();
-    // A follower commits an entry up to `promised_` once its own disk holds it, trusting that the leader's disk is the
-    // second copy. While this member was leader, `promised_` described its own disk. Clear the value, or that one disk
-    // would count twice towards a majority.
+    // Clear `promised_`, the index up to which the leader has reported its log as durable. A follower counts that
+    // report and its own disk as two copies of an entry. A former leader that kept its own report would count one disk
+    // twice.
     promised_ = {};
     for (const ReadRequest& read : reads_.take_all()) {
       if (read.origin == options_.id) {
@@ -296,9 +296,10 @@ void Node::truncate_log(Index from) {
   while (configurations_.size() > 1 && configurations_.back().index >= from) configurations_.pop_back();
 }
 
-// Adjusts the log writes in flight after the log was truncated at `from`, so that their completion does not mark
-// entries from `from` on as durable. This matters even if the very same entry is appended again later. By then, another
-// queued write may overwrite the first copy on disk, so only the entry's newest write makes it durable (hazard S17).
+// Adjusts the log writes in flight after a truncation at `from`, so that their completion does not mark the truncated
+// entries as durable (hazard S17). Comparing terms at completion is not enough. For example, writes of entry A, then B,
+// then A again may be queued for one index. A is durable only after the third write, because the second one overwrites
+// it.
 void Node::replace_pending_writes(Index from) {
   for (PendingPersist& pending : pending_persists_) {
     if (pending.last < from) continue;
@@ -365,8 +366,8 @@ void Node::restart_election_timer() {
 }
 
 // Returns true if this member may start an election. A voter may campaign even if an uncommitted entry removes or
-// demotes it. It may be the only member with that entry, and then no other member can win (thesis §4.2.2). Its vote for
-// itself does not count in that election.
+// demotes it (thesis §4.2.2). This is necessary because it may have the newest log, and then no other member can win. A
+// removed or demoted candidate does not count its own vote.
 bool Node::can_campaign() const {
   if (missing_ || !is_store_whole() || awaits_newer_log() || now_ < resigned_until_) return false;
   return std::any_of(configurations_.begin(), configurations_.end(),

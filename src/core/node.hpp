@@ -46,8 +46,8 @@ struct NodeOptions {
   std::size_t append_bytes_max = 256UL << 10;
   // The limit on the size of the entries that are cached in memory for replication and for applying.
   std::size_t cache_bytes_max = 64UL << 20;
-  // A leader refuses proposals while this many bytes are uncommitted. It also refuses them while entries that are not
-  // on its own disk yet exceed the cache limit by this many bytes.
+  // A leader refuses proposals while this many bytes are uncommitted. It also refuses them if a slow disk or store
+  // makes the entries in memory exceed `cache_bytes_max` by this many bytes.
   std::size_t uncommitted_bytes_max = 64UL << 20;
   std::size_t apply_entries_max = 1024;  // The limit on the number of entries in one Output::committed.
   // A learner may be promoted when it lags behind by at most this many entries. The default is about one second of
@@ -57,17 +57,16 @@ struct NodeOptions {
   // members of a cluster must use the same value. With it, each member promises not to vote for one election timeout
   // after it has heard from its leader, even across a restart.
   bool lease_reads = false;
-  // The clock drift between two members that lease reads tolerate, in parts per thousand.
+  // Lease reads stay safe as long as the members' clock rates differ by at most this many parts per thousand.
   std::uint32_t lease_drift_permille = 100;
   // The leader holds back up to this many bytes of new entries, to send them to a follower in one batch. It does so
   // only while its own disk is still writing and the follower has not acknowledged the previous append. That costs no
   // time, because the follower's disk is still busy with that append. If the value is zero, entries are sent
   // immediately.
   std::size_t gathered_bytes_max = 0;
-  // During a burst of writes, the leader sends a new commit index with the next entries, and sends it in a separate
-  // message only after this delay. Writes form a burst while they follow each other within this time. After a large
-  // batch, the delay is up to four times as long. A follower whose clients wait for the commit is notified immediately.
-  // If the value is zero, all followers are notified immediately.
+  // How long a busy leader delays announcing a new commit index, so that the next entries can carry it. A large commit
+  // extends the delay by up to a factor of four. Followers whose clients are waiting for the commit are notified at
+  // once. Zero disables the delay.
   base::Duration commit_notice_delay{0};
   // While ReadIndex rounds follow each other within this time, the leader sends each round only to the majority that
   // confirmed the previous one. It contacts the other members only if the round is still unconfirmed after this time.
@@ -104,11 +103,11 @@ struct NodeStart {
   Term known_term{};
   // The newest committed entry that each member had acknowledged, as far as this member knew before the restart.
   std::vector<Acknowledged> acknowledged{};
-  // The committed entry that this member's log was known to lack before the restart (Node::missing()).
+  // The value of Node::missing() before the restart: a committed entry that this member still has to receive.
   std::optional<MissingEntry> missing{};
-  // Set only if the key-value store is damaged. It is the log index at which NodeStart::configuration was in effect,
-  // and that configuration may be empty. NodeStart::applied may then be higher. It is an index that is known to be
-  // committed, even if the store never applied it.
+  // Set only if the key-value store is damaged, to the log index at which `configuration` was in effect.
+  // `configuration` may be empty in that case. `applied` then only marks an index that is known to be committed, and
+  // may exceed `damaged_at`.
   std::optional<Index> damaged_at{};
   // The saved summary of the log's terms, which is passed to lineage_of(). If it has no spans, the lineage is built
   // from the log alone.
@@ -126,7 +125,7 @@ struct Fork {
 // The free space in this member's log.
 struct LogRoom {
   std::uint64_t bytes = ample_room_bytes;  // The number of bytes that can be appended before the log is full.
-  // The spare space, in bytes, that a follower may still fill with the leader's commands after its log counts as full.
+  // The number of extra bytes that a follower may append for the leader once the follower's log counts as full.
   std::uint64_t reserve_bytes = 0;
 };
 
@@ -169,9 +168,9 @@ struct ReadResult {
   // The read index. It is unset if the read was refused because the leader changed or is unknown, and the caller must
   // then start a new read.
   std::optional<Index> index;
-  // The term of the leader that confirmed the read. The entry at `index` may still be uncommitted, and a new leader may
-  // discard it. So the read may also be served once an entry of a later term is applied, because every entry committed
-  // in this term precedes that one.
+  // The term of the leader that confirmed the read. A new leader may discard the entry at `index`, so the read might
+  // wait forever for that index. The read therefore stops waiting once an entry of a later term is applied. By then,
+  // all entries committed in `term` have been applied.
   Term term{};
 };
 
@@ -229,8 +228,8 @@ class Node {
   void on_snapshot_started(NodeId peer, Index index);
   // Tells the leader that `peer` has confirmed installing the snapshot that ends at `index`.
   void on_snapshot_sent(base::Instant now, NodeId peer, Index index);
-  // Returns true if a snapshot that ends at this entry would be useful. It is not if this member has already committed
-  // `index`, or its log contains the entry.
+  // Returns true if this member needs a snapshot that ends at this entry. Returns false if it has already committed
+  // `index`, or if its log contains the entry.
   [[nodiscard]] bool needs_snapshot(Index index, Term term) const;
   // Resets the Raft state to a snapshot that has already replaced the store durably. The next Persist resets the log on
   // disk. Call it only if needs_snapshot() returns true.
@@ -238,8 +237,8 @@ class Node {
   // Reports that the store is damaged and unusable. No entry is applied until a leader's snapshot or a repair replaces
   // the store.
   void on_store_damaged(base::Instant now);
-  // Sets whether this member keeps using a damaged store because it holds the cluster's only copy (holds_only_copy()).
-  // No member can be added while it does.
+  // Sets whether this member's store is damaged but still in use, because the cluster has no other copy
+  // (holds_only_copy()). No member can be added in that state.
   void set_lone_damage(bool is_damaged) { has_lone_damage_ = is_damaged; }
   // Returns true if the log matches the committed entry with this index and term, and still holds every entry after it.
   // A store that ends at that entry can then catch up from the log.
@@ -289,13 +288,13 @@ class Node {
   // Starts a leadership transfer to the most up-to-date eligible voter (thesis §3.10). Returns false if there is none,
   // or if this member is not the leader.
   bool transfer_leadership(base::Instant now);
-  // Starts a leadership transfer to the best successor among `members`. Returns false if none of them is able to lead
-  // and keeps up with the log.
+  // Starts a leadership transfer to the best successor among `members`. Returns false if there is no eligible
+  // successor, or if the best one lags too far behind.
   bool transfer_leadership_to(base::Instant now, const std::set<NodeId>& members);
 
   // Makes this leader step down, and asks a follower to campaign immediately. Unlike a leadership transfer, this works
-  // even if the leader's entries do not reach any follower. This member then has the longest log, and would win the
-  // next election. So it does not campaign until it hears from another leader or several election timeouts have passed.
+  // even if the leader's entries reach no follower. With its longer log, this member would win the next election again.
+  // So it does not campaign until it hears from another leader or several election timeouts have passed.
   void resign(base::Instant now);
 
   // Returns the configuration that `change` would produce, or the error with which the leader would refuse it. It
@@ -347,8 +346,8 @@ class Node {
   // Returns true if member `id` reported in its last status that its log has no free space. It is meaningful only on
   // the leader.
   [[nodiscard]] bool has_full_log(NodeId id) const;
-  // Returns true if member `id` responds and has reported that its store is intact. For other members, it is meaningful
-  // only on the leader.
+  // Returns true if member `id` is reachable and its store is intact. Only the leader has this information about other
+  // members.
   [[nodiscard]] bool has_whole_store(NodeId id) const;
   [[nodiscard]] const Configuration& configuration() const { return configurations_.back().configuration; }
   [[nodiscard]] bool is_transferring() const { return transfer_target_.has_value(); }
@@ -387,8 +386,8 @@ class Node {
   // Returns true if a majority remains after excluding the voters whose logs are known to have diverged from this
   // member's.
   [[nodiscard]] bool may_have_majority() const;
-  // Returns true if, since this member started, a majority has reported logs that lack entries which those same members
-  // had acknowledged. That means that their disks were restored from older copies.
+  // Returns true if this member has detected, since it started, that a majority was restored from older copies of its
+  // disks. A member counts as restored if its log lacks an entry that it once acknowledged.
   [[nodiscard]] bool has_met_restored_majority() const { return has_met_restored_majority_; }
   // Returns a summary of the log's terms, which members compare to detect diverged histories. The owner should persist
   // it, and pass it back as NodeStart::lineage after a restart.
@@ -464,8 +463,8 @@ class Node {
   //
   // is_majority_with() returns true if this leader may rely on forming a majority with `follower` alone.
   [[nodiscard]] bool is_majority_with(NodeId follower) const;
-  // Returns the index up to which the leader should now tell `follower` that the leader's own log is durable, so that
-  // the follower can commit early. Returns zero if there is nothing to report.
+  // Returns the index that the leader should now report to `follower` as durable on the leader's disk, or zero for
+  // none. The two form a majority, so the follower can commit up to that index once its own copy is durable.
   [[nodiscard]] Index due_promise(NodeId follower, const Progress& progress) const;
   [[nodiscard]] Index make_promise(NodeId follower, Progress& progress);
   [[nodiscard]] Index read_index() const;
@@ -643,8 +642,8 @@ class Node {
   // store.
   bool has_tried_to_hand_over_ = false;
   NodeId failed_successor_;  // The target of this leader's last leadership transfer that timed out.
-  // The request that started the current joint configuration. The leader puts it on the entry that leaves that
-  // configuration.
+  // The id of the client request that started the current joint configuration. The leader attaches this id to the entry
+  // with the final configuration, so that the request completes only when the whole change has.
   RequestId change_request_;
   // The id and send time of each heartbeat round that may still be answered, from which the leader computes its read
   // lease. Once the leader has sent a TimeoutNow, `lease_is_void_` disables the lease for the rest of the term, because
@@ -653,14 +652,14 @@ class Node {
   // True while the leader holds new entries back to batch them, because its disk is still writing entries that it has
   // already sent.
   bool is_gathering_ = false;
-  // The payload bytes that the leader has appended while it holds entries back for a batch.
+  // The total payload size of the new entries that the leader is collecting to send in one batch (see
+  // NodeOptions::gathered_bytes_max).
   std::size_t gathered_bytes_ = 0;
   // The number of proposals that the leader has received in quick succession. It restarts at zero when a proposal
   // arrives after `burst_end_` and all earlier entries are committed.
   std::size_t burst_writes_ = 0;
-  // The time until which a busy leader waits for new entries that can carry the commit index, instead of sending that
-  // index in a separate message. Each commit moves this time commit_notice_delay into the future. A commit of many
-  // entries uses up to four times that delay.
+  // The time until which a busy leader delays announcing the commit index, so that the next entries can carry it. Each
+  // commit sets this time commit_notice_delay ahead, or up to four times as far after a large commit.
   base::Instant burst_end_;
   // The index of the last no-op or configuration entry. All followers are notified of its commitment without delay.
   Index awaited_by_all_;
@@ -669,8 +668,8 @@ class Node {
   // The number of consecutive ReadIndex rounds that were sent only to the voters in `confirmed_by_`.
   std::size_t narrow_rounds_ = 0;
   base::Instant last_read_round_;  // The time at which the last ReadIndex round began.
-  // The time at which a ReadIndex round that went to only some voters is sent to all. It is read_round_patience after
-  // the round began.
+  // The deadline for a ReadIndex round that was sent to only some voters. If the round is still unconfirmed at this
+  // time, the leader sends it to all members.
   base::Instant patience_end_;
   bool lease_is_void_ = false;
 

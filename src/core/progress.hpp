@@ -1,6 +1,7 @@
 // Progress holds the leader's replication state for one follower, and controls the flow of appends to it. The leader
 // sends one probe at a time until the logs are known to match, and then pipelines appends within a bounded window
-// (thesis §10.2.1). The window is small, because batches grow naturally while it is full.
+// (thesis §10.2.1). A small window is enough. While it is full, new entries accumulate and are then sent as one larger
+// batch.
 #pragma once
 
 #include <algorithm>
@@ -35,16 +36,16 @@ class Progress {
   // Returns the highest index whose commitment the follower's clients are waiting for.
   [[nodiscard]] Index awaited() const { return awaited_; }
   void set_awaited(Index index) { awaited_ = std::max(awaited_, index); }
-  // Returns the highest index that the leader has reported to this follower as durable on the leader's disk. The leader
-  // reports this only if the two of them form a majority. The follower can therefore commit such an entry as soon as
-  // its own copy is durable.
+  // Returns the index up to which the leader has told this follower that the leader's log is durable. The leader does
+  // so only if the two form a majority. The follower can thus commit up to this index once its own log is durable that
+  // far.
   [[nodiscard]] Index promised() const { return promised_; }
   void on_promised(Index index) { promised_ = index; }
-  // Returns when the leader last sent entries to this follower.
+  // Returns the time at which the leader last sent entries to this follower.
   [[nodiscard]] base::Instant last_entries() const { return last_entries_; }
   void set_last_entries(base::Instant now) { last_entries_ = now; }
-  // Returns when the follower last responded. Before the first response, it returns when this member became leader or
-  // when the follower joined.
+  // Returns the time of the follower's last response. Before the first response, it returns the time at which this
+  // member became leader or the follower joined.
   [[nodiscard]] base::Instant last_contact() const { return last_contact_; }
   [[nodiscard]] bool has_answered() const { return has_answered_; }
   [[nodiscard]] std::size_t in_flight_messages() const { return in_flight_.size(); }

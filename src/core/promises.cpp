@@ -13,22 +13,23 @@ namespace whitewater::core {
 bool Node::is_majority_with(NodeId follower) const {
   if (!do_all_know_promises_ || !has_committed_in_term()) return false;
   if (has_uncommitted_change() || configuration().is_joint()) return false;
-  // Only a leader that is still a voter lets a follower commit an entry before the leader does. If that follower
-  // failed, the leader could be the only holder of a committed entry, and a non-voter cannot be elected again.
+  // A leader that is no longer a voter must not let a follower commit entries early. If that follower then failed, only
+  // the leader would hold the committed entries, and a non-voter cannot be elected again.
   if (!configuration().is_voter(options_.id)) return false;
   return is_quorum(configuration(), [&](NodeId id) { return id == options_.id || id == follower; });
 }
 
-// Returns the index up to which the leader should now tell `follower` that the leader's own log is durable, or zero if
-// there is nothing to report. The follower may commit such entries before the leader knows, so every later read must
-// wait for them. To keep reads fast, only entries that the follower's clients wait for are reported.
+// Returns the index that the leader should now report to `follower` as durable on the leader's disk, or zero for none.
+// The follower may commit up to that index and answer its clients before the leader knows. To stay linearizable, every
+// later read must wait for that index. To keep reads fast, the report covers only entries that the follower's clients
+// are waiting for.
 Index Node::due_promise(NodeId follower, const Progress& progress) const {
   const Index index = std::min({log_.durable_index(), progress.awaited(), progress.next().prev()});
   if (index <= std::max(committed_, progress.promised())) return {};
   if (options_.lease_reads || progress.state() != Progress::State::replicate) return {};
-  // Once told that `index` is durable on the leader, the follower may commit it, so later reads must wait until the
-  // leader commits it too. If the follower fails, that needs another voter to store the entry. So report `index` only
-  // while every voter has log space.
+  // After `index` is reported to the follower, all reads block until the leader has committed that index. If the
+  // follower fails, the commit depends on another voter storing the entry. So report `index` only while every voter has
+  // free log space.
   return is_majority_with(follower) && do_all_voters_have_room() ? index : Index();
 }
 
@@ -54,9 +55,9 @@ void Node::commit_promised() {
   acknowledged_.note(options_.id, {index, hard_state_.term});
 }
 
-// If the reconnecting `peer` is the leader, forgets which entries it has reported as durable on its disk. The leader
-// may have restarted on an older copy of that disk. The connection handshake checks the leader's log only for entries
-// that are already committed, so it would miss the loss of an entry that this member commits afterwards.
+// Handles a reconnect of the leader by forgetting which entries it has reported as durable. The leader may have
+// restarted from an older copy of its disk. Relying on the old report, this follower could commit an entry that exists
+// only on its own disk.
 void Node::forget_promise_of(NodeId peer) {
   if (role_ != Role::leader && peer == promiser_) promised_ = {};
 }

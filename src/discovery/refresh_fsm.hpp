@@ -14,8 +14,8 @@
 namespace whitewater::discovery {
 
 struct RefreshOptions {
-  // The delay before the first lookup. A pod's own DNS record usually appears last, and an early NXDOMAIN is cached for
-  // up to 30 s.
+  // The delay before the first lookup. A pod that has just started may not be in DNS yet. A lookup that comes too early
+  // gets an NXDOMAIN, which is cached for up to 30 s.
   base::Duration first_delay{0};
   base::Duration looking_min = base::milliseconds(250);
   base::Duration looking_max = base::seconds(2);

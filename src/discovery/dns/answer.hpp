@@ -27,9 +27,9 @@ struct SrvAnswer {
   bool is_partial = false;  // True if the response was truncated, or if records were ignored because of a limit.
 };
 
-// Decodes the response to an SRV query. Fails with `not_found` for NXDOMAIN or if there is no SRV record, where records
-// with the root as target or with port 0 do not count. Fails with `malformed` if `message` is not a DNS response, and
-// with `dns_refused` or `dns_failed` if the server reports an error.
+// Decodes the response to an SRV query, skipping records with the target "." or port 0. Fails with `not_found` for
+// NXDOMAIN or if no SRV record remains. Fails with `malformed` if `message` is not a DNS response, and with
+// `dns_refused` or `dns_failed` if the server reports an error.
 [[nodiscard]] base::Result<SrvAnswer> decode_srv_answer(std::string_view message);
 
 }  // namespace whitewater::discovery

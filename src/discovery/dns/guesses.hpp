@@ -65,12 +65,12 @@ class GuessFsm {
   // Returns the ordinals of the sibling pods whose DNS names should be resolved now, lowest first. It omits this pod
   // and the pods in `known`.
   //
-  // The ordinal after the highest pod seen so far is tried only while `known` has at most one entry. That pod usually
-  // does not exist, so regular queries would keep its NXDOMAIN in the DNS caches. After a scale-up, the new pod would
-  // then be unreachable until the caches expired.
+  // The ordinal after the highest pod seen so far is a last resort, tried only while `known` has at most one entry.
+  // That pod usually does not exist, so each query puts an NXDOMAIN into the DNS caches. After a scale-up, the cached
+  // NXDOMAIN would make the new pod unreachable for a while.
   [[nodiscard]] std::vector<std::uint32_t> due(base::Instant now, const std::vector<Candidate>& known);
   void on_addresses(base::Instant now, std::uint32_t ordinal, std::vector<std::string> addresses);
-  // Records that DNS has reported that the name of the sibling pod with this ordinal does not exist.
+  // Records an NXDOMAIN response for the name of the sibling pod with this ordinal.
   void on_denied(base::Instant now, std::uint32_t ordinal);
   // Records that no DNS server answered the lookup of the sibling pod with this ordinal. Any addresses that are already
   // known for the pod are kept.

@@ -24,8 +24,8 @@ using ServerFailures = std::vector<ServerFailure>;
 
 struct DnsTrouble {
   std::string text;
-  // Advice for the operator on how to fix the failed DNS lookup. It is empty if the name simply does not exist, because
-  // only the caller knows what should have created that name.
+  // Advice for the operator on how to fix the failed DNS lookup. It is empty if the name does not exist. The right
+  // advice then depends on the discovery method, so the caller supplies it.
   std::string next_step;
 };
 // Explains why a DNS lookup failed. `record` describes what was looked up, such as "SRV record for NAME". `error` is

@@ -107,8 +107,9 @@ void KubernetesWatchFsm::on_failure(const PodFailure& failure) {
   const bool was_newest = std::exchange(wants_newest_, wants_newest_ || is_version_useless(failure));
   restart_list();
   state_ = State::listing;
-  // If the list of pods was too large, retry without a backoff. The API server ignores the page limit for resource
-  // version "0". The retry asks for the newest state instead, which the server returns in pages.
+  // A response can be too large because the API server ignored the page limit, as it does when it serves a LIST from
+  // its cache. The retry asks for the newest state, which is always sent in pages. That should succeed at once, so no
+  // backoff is needed.
   if (failure.kind == PodFailure::Kind::too_large && !was_newest) return;
   const bool is_throttled = failure.kind == PodFailure::Kind::throttled;
   back_off(is_throttled ? std::min(failure.retry_after, options_.retry_after_max) : base::Duration(0));

@@ -6,8 +6,9 @@
 // 1. The first LIST asks for "0", which accepts whatever the server has cached.
 // 2. A later LIST asks for at least the newest version seen, so that a lagging server cannot return an older state.
 // 3. A LIST asks for no version, which means the newest, if the server could not use the known version (410, 504, or
-//    any other refusal that is not caused by load). It does the same after a response that was too large, because a
-//    server ignores the page limit only for version "0".
+//    any other refusal that is not caused by load).
+// 4. A LIST also asks for no version after a response that was too large. The server then splits the result into pages,
+//    which it does not do for version "0".
 //
 // If a watch stream has delivered a new version when it ends, the next WATCH continues from that version. Otherwise the
 // pods are listed again. Resource versions are opaque and are only compared for equality.
@@ -71,8 +72,8 @@ class KubernetesWatchFsm {
  public:
   KubernetesWatchFsm(KubernetesWatchOptions options, base::Rng rng);
 
-  // Returns the request to send or the delay to wait next, including random jitter. Call it again when the delay of a
-  // PodWait has passed.
+  // Returns the next step, which is a LIST request, a WATCH request, or a wait. After a wait (PodWait), call this
+  // function again.
   [[nodiscard]] PodStep next_step();
   // Makes the next step a new LIST, and cancels any pending backoff.
   void want_list();
