@@ -48,8 +48,8 @@ std::vector<std::string> founders_to_import(const std::string& data_dir, const s
   const bool has_other_wal = holds_wal(wal_dir) && !fs::equivalent(wal_dir, own_wal, error);
   if (has_other_wal && !holds_wal(own_wal)) return founders_with_link(data_dir, own_wal, wal_dir);
   std::vector<std::string> founders = backup::EtcdDirectory(data_dir).founders();
-  // `founders` is non-empty only if the directory comes from a snapshot restore and etcd has not run on it since. Such
-  // a directory holds all its data. A WAL in --wal-dir is then left over from before the restore, and can be ignored.
+  // `founders` is non-empty only if the data directory comes from a snapshot restore and etcd has not run on it since.
+  // A second WAL in --wal-dir must then predate the restore, so it can be ignored.
   if (!has_other_wal || !founders.empty()) return founders;
   refuse_directory("both " + own_wal.string() + " and --wal-dir " + wal_dir +
                    " hold a WAL, and only the one that etcd has written last tells whether its database is complete. "

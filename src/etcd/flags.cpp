@@ -103,8 +103,9 @@ constexpr Group groups[] = {
     {warned, "debug?, log-output, log-package-levels", "use --log-level and --log-outputs"},
     {warned, "enable-distributed-tracing?, enable-pprof?, max-learners, memory-mlock?, socket-reuse-port?",
      "Whitewater does not have it"},
-    // etcd also ignores --config, but it is left out here so that it is rejected. A user who passes it means
-    // --config-file. Ignoring it would start the member with default settings, which bootstraps a new, empty cluster.
+    // The following flags are ones that etcd ignores. --config is deliberately missing, so that Whitewater rejects it
+    // as a typo for --config-file. Otherwise the member would start with default settings and bootstrap a new, empty
+    // cluster.
     {warned,
      "cluster-active-size?*, cluster-remove-delay?*, cluster-sync-interval?*, force?*, max-result-buffer?*, "
      "max-retry-attempts?*, peer-election-timeout?*, peer-heartbeat-interval?*, retry-interval?*, snapshot?*, v?*, vv?*",

@@ -21,9 +21,9 @@ Urls urls_of(const Settings& settings, std::initializer_list<const char*> flags)
   return options::split_list(lists);
 }
 
-// Replaces the host 0.0.0.0 in `url` with "[::]". For 0.0.0.0, Go listens on both IPv4 and IPv6. Whitewater does the
-// same for "[::]", even on a machine without IPv6. The URL is left unchanged if another URL uses the same port with an
-// IPv6 address, because the two would overlap.
+// Replaces the host 0.0.0.0 in `url` with "[::]". With 0.0.0.0, etcd listens on both IPv4 and IPv6, whereas Whitewater
+// needs "[::]" for that. "[::]" also works on a machine without IPv6. The URL stays unchanged if another URL listens on
+// the same port at a specific IPv6 address, because the two would conflict.
 void widen_wildcard(const Settings& settings, std::string& url) {
   constexpr std::string_view wildcard = "0.0.0.0";
   const std::size_t host = url.find("://") + 3;
@@ -109,9 +109,10 @@ void add_client_listeners(const Settings& settings, Translation& out) {
   warn_of_plain_urls(settings, out, "client-cert-auth", urls);
 }
 
-// Emulates etcd's --peer-auto-tls, which encrypts the traffic but accepts any peer. The closest equivalent is a shared
-// peer secret derived from --initial-cluster-token. A second secret, derived from etcd's default token, admits members
-// that join without a token. That second secret is omitted if the given token is long enough to be a real secret.
+// Emulates etcd's --peer-auto-tls, which encrypts the traffic but accepts any peer. Whitewater uses a shared peer
+// secret derived from --initial-cluster-token instead. It also accepts a secret derived from etcd's public default
+// token, so that members can join without a token. If --initial-cluster-token is long enough to be a real secret, the
+// default is not accepted, because anybody could use it.
 void add_automatic_secret(const Settings& settings, Translation& out) {
   if (!settings.is_on("peer-auto-tls")) {
     return out.refuse("an https:// URL of a peer needs --peer-cert-file and --peer-key-file");

@@ -10,8 +10,8 @@
 
 namespace whitewater::etcd {
 
-// Removes the TLS flags for clients or peers, with a warning, if none of their URLs uses TLS. etcd starts in that case
-// whatever the flags say, but they could prevent Whitewater from starting.
+// Removes the client TLS flags if no client URL uses TLS, and likewise for peers, with a warning. etcd ignores such
+// unused flags. Whitewater would validate them, and might refuse to start.
 void drop_unused_tls(Settings& settings, const std::map<std::string, std::string>& environment, Translation& out);
 // Removes advertised URLs with port 0, with a warning. Test suites advertise such URLs, but nobody can connect to them.
 void drop_undialable_urls(Settings& settings, Translation& out);

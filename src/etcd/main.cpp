@@ -50,8 +50,8 @@ std::string server_program() {
   return ::access(beside.c_str(), X_OK) == 0 ? beside : folder + "/../bin/whitewater";
 }
 
-// Inspects the data directory. If the directory is refused, it exits immediately with code 3, before make_files() can
-// write anything there.
+// Inspects the data directory. If Whitewater cannot use its contents, the program exits with code 3 before anything is
+// written there.
 whitewater::etcd::FoundData read_data(const std::string& data_dir, const std::string& wal_dir) {
   using namespace whitewater;
   try {

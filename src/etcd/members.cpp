@@ -81,11 +81,12 @@ void follow_data(const FoundData& data, Settings& settings, Translation& out) {
     return out.add("import-etcd", "true");
   }
   if (settings.value_of("initial-cluster-state", "new") != "existing") return;
-  // Restored data can only bootstrap a cluster and never joins one, so the state `existing` would wait forever.
+  // A member with restored data can only bootstrap a cluster. With --initial-cluster-state=existing it would wait
+  // forever to join one, so override that setting.
   if (data.is_restored) settings.values["initial-cluster-state"] = "new";
-  // To replace an etcd member, operators run `member remove`, `member add` and `rm -r member`. That last step does not
-  // delete Whitewater's own files. So let this member set those files aside and rejoin, once the cluster confirms that
-  // it was removed.
+  // To replace an etcd member, operators run `member remove`, `member add` and `rm -r member`. The last step does not
+  // delete Whitewater's files. With `rejoin-removed`, this member sets its old files aside and rejoins once the cluster
+  // confirms the member's removal.
   if (data.was_wiped_like_etcd) out.add("rejoin-removed", "true");
 }
 

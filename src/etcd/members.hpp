@@ -1,5 +1,5 @@
-// Translates etcd's clustering flags into the options that state this member's address, and whether it bootstraps or
-// joins a cluster. It does no I/O.
+// Translates etcd's clustering flags into Whitewater options. These options set this member's address, and choose
+// between bootstrapping and joining a cluster. The code does no I/O.
 #pragma once
 
 #include <optional>

@@ -53,8 +53,8 @@ void add_by_table(const Settings& settings, Translation& out) {
   }
 }
 
-// Removes etcd's discovery flags from `settings`, because they matter only to a member without data. The exception is
-// --discovery-srv, which stays in effect while this member has no data.
+// Removes etcd's discovery flags from `settings`. A member that has data does not need them. A member without data
+// supports only --discovery-srv, so that flag is kept in that case.
 //
 // Without those flags the member does not know its peers, and could bootstrap a separate cluster. So removing a flag
 // also sets initial-cluster-state to "existing", unless the member is importing etcd's data.

@@ -16,7 +16,7 @@ struct Translation {
   std::vector<std::string> warnings;
   // The reason why the member must not start, or empty if it may start.
   std::string refusal;
-  // The reason why the member must not start if its data directory holds no member's data yet. It is ignored otherwise.
+  // Like `refusal`, but it prevents the start only if the data directory has never belonged to a cluster member.
   std::string refusal_without_data;
   // Whether the user only asked for the version.
   bool is_version = false;

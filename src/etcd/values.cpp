@@ -82,8 +82,8 @@ void add_progress_interval(const Settings& settings, Translation& out) {
   out.add("watch-progress-interval-ms", std::to_string(wanted / 1ms));
 }
 
-// Sets the threshold for logging slow requests. etcd has one threshold for applying a request and one for the whole
-// call, and the shorter is used. A value of zero or less means the default.
+// Sets Whitewater's single threshold for logging slow requests. etcd has two such flags, one for applying a request and
+// one for the whole call. This function takes the shorter value, and ignores values of zero or less.
 void add_slow_request_time(const Settings& settings, Translation& out) {
   std::optional<std::chrono::nanoseconds> shortest;
   for (const std::string flag : {"warning-apply-duration", "warning-unary-request-duration"}) {
@@ -129,8 +129,8 @@ void add_retention(const Settings& settings, Translation& out) {
   const bool is_by_revision = options::folded(settings.value_of("auto-compaction-mode", "")) == "revision";
   if (time && *time == 0ns) return out.add(flag, "0");
   if (time && is_by_revision) {
-    // The retention is a duration, such as "1h", although the compaction mode is `revision`. etcd then takes its
-    // nanoseconds as the number of revisions to keep, so it practically never compacts.
+    // The retention is a duration, such as "1h", although the compaction mode is `revision`. etcd converts the duration
+    // to nanoseconds and keeps that many revisions, so it practically never compacts.
     return warn_of_value(out, flag, text,
                          "is a time, and --auto-compaction-mode is revision, so nothing is compacted automatically. "
                          "Give a number of revisions, or the mode periodic");
@@ -167,8 +167,8 @@ void add_token(const Settings& settings, Translation& out) {
   out.add("auth-token", options::join_list(taken));
 }
 
-// Translates --cipher-suites and --tls-min-version. Suites with RC4 or 3DES are dropped, because Go still supports them
-// but OpenSSL does not. Dropping a suite is safe, because it cannot admit any additional client.
+// Translates --cipher-suites and --tls-min-version. etcd accepts suites with RC4 or 3DES, but OpenSSL does not support
+// them, so they are left out. A shorter list of suites can only make the server stricter.
 void add_cipher_suites(const Settings& settings, Translation& out) {
   std::string version_min = settings.value_of("tls-min-version", "");
   std::vector<std::string> suites = options::split_list(settings.value_of("cipher-suites", ""));

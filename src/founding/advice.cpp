@@ -94,9 +94,9 @@ void FoundingFsm::report_drives() {
              "all founders agree; waiting for the promise of " + (text.empty() ? std::string("nobody") : text), step);
 }
 
-// Updates the status of an initial member that is waiting for the PREPARE of the bootstrap's coordinator. A coordinator
-// sends PREPARE as soon as it enters the state `prepared`. So if it reports that state and no PREPARE has arrived, it
-// cannot reach this member at the advertised address.
+// Updates the status of an initial member that is waiting for PREPARE from the member that coordinates the bootstrap. A
+// coordinator in the state `prepared` has already sent PREPARE. In that case, the status reports that this member is
+// unreachable at its advertised address.
 void FoundingFsm::report_coordinator(const Round& round, const Founder& coordinator, const std::string& who,
                                      const std::string& remark) {
   const auto text = who + " answer and agree; waiting for " + coordinator.name;
@@ -110,9 +110,8 @@ void FoundingFsm::report_coordinator(const Round& round, const Founder& coordina
              step_for_address(options_.name, options_.advertise));
 }
 
-// Without a configured number of initial members, a bootstrap needs a member whose name ends in "-0". If no such member
-// is known, or this member's name has no ordinal, returns the advice to configure that number. Otherwise returns an
-// empty string.
+// Returns advice to set --bootstrap-expect if the bootstrap cannot start without that option, and an empty string
+// otherwise. Without the option, this member's name must end in an ordinal, and a member with ordinal 0 must be known.
 std::string FoundingFsm::step_for_count(const Round& round) const {
   const auto first = std::string(discovery::stem_of(options_.name)) + "-0";
   if (ordinal_ && (ordinal_ == 0U || round.ordinals.contains(0) || book_.is_discovered(first))) return {};

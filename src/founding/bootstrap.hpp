@@ -177,9 +177,9 @@ struct BootstrapStatus {
   // True if `other_cluster` takes precedence over this member's cluster, which therefore refuses clients (bootstrap
   // rule 8).
   bool is_outranked = false;
-  // True if discovery has found a second cluster that takes precedence over this member's cluster, and this member can
-  // leave without breaking a quorum. Leaving is safe if this member is alone in its cluster, or if only the second
-  // cluster has a leader. A member that has never stored anything should then start over and join the second cluster.
+  // True if `is_outranked` is set and this member can leave its cluster without breaking a quorum. That is so if it is
+  // the only member, or if only `other_cluster` has a leader. If this member has never stored data, it should then
+  // start over and join `other_cluster`.
   bool is_stray = false;
 };
 

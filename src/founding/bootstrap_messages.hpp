@@ -47,8 +47,7 @@ struct ClusterFacts {
   bool has_leader = false;  // True if the sender currently knows a leader.
   // True if the sender is the only member of its cluster, and the cluster was not created by force-new-cluster.
   bool is_lone = false;
-  // The number of binary digits in the cluster's revision, which is a rough measure of how many writes it has accepted.
-  // It is 0 if it was not reported.
+  // The bit width of the cluster's revision, as a rough measure of the number of writes. Zero means unknown.
   std::uint8_t revision_bits = 0;
   bool operator==(const ClusterFacts&) const = default;
 };

@@ -91,15 +91,15 @@ void FoundingFsm::leave_out_replaced(Round& round) const {
 }
 
 void FoundingFsm::remember_clusters(const Round& round) {
-  // A cluster in `clusters_seen_` keeps this member from bootstrapping or from joining any other cluster. But a restore
-  // or force-new-cluster is meant to replace the earlier cluster. So clear the set if this member holds restored data,
-  // or if the only cluster that answers was created in one of those ways.
+  // `clusters_seen_` lists the existing clusters that this member has seen, and blocks it from bootstrapping or joining
+  // a different one. A restore or force-new-cluster is meant to replace those clusters. So forget them if this member
+  // holds restored data, or if the only answering cluster is such a replacement.
   const bool sees_rebuilt = round.clusters.size() == 1 && round.clusters.begin()->second->cluster.is_rebuilt;
   if (!options_.origin.empty() || sees_rebuilt) clusters_seen_.clear();
   for (const base::ClusterId id : round.given_up) clusters_seen_.erase(id);
-  // If two clusters discover each other and one has no data, the members of the empty one move to the other. This
-  // member must not keep waiting for the empty cluster. So while any cluster answers, forget the empty clusters that no
-  // longer answer. The answering cluster stays in `clusters_seen_`, and still prevents a second bootstrap.
+  // A cluster without data dissolves when it discovers another cluster, so it may never answer again. If any cluster
+  // answers now, forget the silent clusters without data, which would keep this member from joining. This cannot enable
+  // a second bootstrap, because the answering cluster is added to `clusters_seen_` below.
   if (!round.clusters.empty()) {
     std::erase_if(clusters_seen_, [this](base::ClusterId id) { return !clusters_with_data_.contains(id); });
   }
@@ -197,8 +197,8 @@ void FoundingFsm::evaluate(base::Instant now) {
   remember_clusters(round);
   waiting_ = round.waiting;
   forget_heard(now, round);
-  // A bootstrap needs the same initial members to answer for a while. Restart that wait if a member is missing, or if
-  // member names conflict, for example because two are equal.
+  // The bootstrap starts only after the list of initial members has been stable for settle_time(). Restart that timer
+  // if a member is missing or if member names conflict.
   if (!proposal.obstacle.empty() || !round.conflict.empty()) settling_ = {};
   const bool is_told = is_inferring() || (proposal.obstacle.empty() && proposal.basis != Basis::count);
   observed_hash_ = is_told && meta_.state == MemberState::fresh ? member_hash(proposal.set) : 0;
@@ -209,8 +209,8 @@ void FoundingFsm::evaluate(base::Instant now) {
   } else {
     evaluate_follower(now, round, std::move(proposal));
   }
-  // A bootstrap needs the same initial members to answer for settle_time(). Poll the peers again as soon as that time
-  // has passed, even if the backoff is longer. Later polls follow the usual backoff.
+  // The bootstrap starts only after the list of initial members has been stable for settle_time(). Schedule the next
+  // poll of the peers for the end of that period, unless the backoff ends earlier.
   const auto settled_at = settling_since_ + settle_time();
   if (!settling_.empty() && round_started_ < settled_at)
     next_round_ = std::min(next_round_, std::max(now + base::milliseconds(1), settled_at));
@@ -325,9 +325,8 @@ void FoundingFsm::evaluate_single(base::Instant now) {
 // Evaluates a round of HELLO answers on a coordinator that has prepared a set of initial members but has not committed
 // it. No other member can have committed the set, because the coordinator always commits first.
 void FoundingFsm::evaluate_coordinator(base::Instant now, const Round& round, Proposal proposal) {
-  // The cluster that this member is preparing to bootstrap may already be running. This member must then have completed
-  // the bootstrap earlier, and its disk was later rolled back to an older copy. Record again that it belongs to that
-  // cluster.
+  // If the cluster that this member is about to bootstrap already runs, this member must have committed the bootstrap
+  // before. It has forgotten that because its disk was restored from an older copy, so commit again.
   if (round.clusters.contains(cluster_id_of(prepared_))) return commit_own();
   if (maybe_join(round)) return;
   if (options_.join_only) return drop_preparation("this member only joins a cluster that exists");
@@ -337,16 +336,16 @@ void FoundingFsm::evaluate_coordinator(base::Instant now, const Round& round, Pr
   // Check whether the initial members that this member proposed in PREPARE are still right, because members may have
   // appeared or permanently left since then.
   if (proposal.obstacle.empty() && round.conflict.empty()) {
-    // Compare the initial members' addresses too, which set_hash() covers. If they have all restarted with new
-    // addresses, a PREPARE sent to the old addresses can never succeed.
+    // Compare the current initial members with those that were proposed in PREPARE. set_hash() includes their
+    // addresses, because PREPARE cannot reach a member that has moved.
     const bool is_changed = set_hash(proposal.set) != meta_.set_hash;
     if (has_settled(now, std::move(proposal.set), proposal.basis) && is_changed) {
       return drop_preparation("the founders are not those of the prepared set any more, or not at its addresses");
     }
   }
-  // If member names have no ordinals, every known peer counts as an initial member. One peer too many, even a silent
-  // one, then makes it impossible to tell whether the members that this coordinator proposed are still right. The
-  // bootstrap may be stuck, so report the problem with advice for the operator.
+  // If member names have no ordinals, every known peer counts as an initial member. With more peers than expected, the
+  // coordinator cannot choose the initial members, so it cannot recheck its earlier choice. The bootstrap may be stuck,
+  // so report the problem with advice for the operator.
   if (!ordinal_ && proposal.basis == Basis::seen && !proposal.next_step.empty()) {
     return set_status(BootstrapPhase::preparing, "waiting for the founders' promises; " + proposal.obstacle,
                       proposal.next_step);
@@ -360,9 +359,8 @@ void FoundingFsm::evaluate_follower(base::Instant now, const Round& round, Propo
   if (round.clusters.contains(cluster)) return commit_own();
   const auto& coordinator = prepared_.founders.front();
   if (const auto it = round.infos.find(coordinator.node_id); it != round.infos.end()) {
-    // The coordinator of the bootstrap's two-phase commit has answered, and does not belong to the new cluster yet. No
-    // other member can have committed, because the coordinator commits first. If the coordinator is also no longer
-    // prepared for the same initial members, it has aborted the bootstrap, and this member can abort too.
+    // The bootstrap's coordinator is reachable and has not committed. It always commits first, so no other member has
+    // committed either. This member can therefore safely abort if the coordinator has dropped its proposal.
     const bool is_bound = it->second.state == MemberState::prepared && it->second.set_hash == meta_.set_hash;
     if (!is_bound) return drop_preparation("the coordinator took its set of founders back");
     return set_status(BootstrapPhase::preparing,

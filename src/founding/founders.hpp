@@ -33,9 +33,9 @@ struct Founder {
 // The initial members of a cluster, sorted by name (see is_name_before). The first member coordinates the bootstrap.
 struct FounderSet {
   std::string token;
-  // A number that orders the coordinator's bootstrap attempts. The upper 32 bits count the coordinator's starts. The
-  // lower 32 bits hold the Unix time of the attempt in seconds, raised if necessary to exceed the previous attempt's.
-  // Earlier versions store a plain counter in the lower bits. set_hash() and member_hash() ignore this field.
+  // Orders the bootstrap attempts of the first member in `founders`, which coordinates the bootstrap. The upper 32 bits
+  // count that member's starts. The lower 32 bits are the Unix time in seconds, adjusted so that every attempt gets a
+  // higher number. Earlier versions store a plain counter there. set_hash() and member_hash() ignore this field.
   std::uint64_t attempt = 0;
   std::vector<Founder> founders;
   bool operator==(const FounderSet&) const = default;
@@ -55,8 +55,8 @@ struct FounderSet {
 // data, or an empty string if there is no restored data. Returns nullopt if `founding` was made from a different token.
 [[nodiscard]] std::optional<std::string> origin_in(std::string_view founding, const std::string& token);
 
-// Returns the Unix time in seconds at which the set was prepared, which is the same on all initial members. Returns 0
-// if an earlier version prepared the set, because those versions record no time.
+// Returns the Unix time in seconds at which the bootstrap with the initial members `set` began. All initial members get
+// the same result. Returns 0 if an earlier version began the bootstrap, because those versions record no time.
 [[nodiscard]] std::uint32_t founding_time(const FounderSet& set);
 // Returns the first 64 bits (big-endian, never 0) of the SHA-256 of the token and of every initial member's name, id
 // and address.

@@ -98,8 +98,8 @@ void FoundingFsm::on_new_peer(base::Instant now) {
   next_round_ = std::min(next_round_, std::max(now, round_started_ + options_.poll_min));
 }
 
-// Returns true if the expected number of initial members and the bootstrap token, which identifies the deployment, may
-// change now. Both are frozen once this member has agreed to another member's proposal to bootstrap a cluster.
+// Returns true if the bootstrap settings (the expected member count and the bootstrap token) may change now. They are
+// frozen once this member has accepted another member's proposal to bootstrap a cluster.
 bool FoundingFsm::may_change_terms() const {
   const bool is_bound = meta_.state == MemberState::prepared && !is_coordinator();
   return is_bootstrapping() && !is_bound && !persisting_;
@@ -122,8 +122,8 @@ bool FoundingFsm::on_replicas(base::Instant now, discovery::Replicas replicas) {
   }
   if (given_expect_ == 0) return on_expect_stated(now, replicas.count);
   if (!follow_given_expect()) {
-    // A single member bootstraps a cluster of one only after it has learned its StatefulSet's replica count. It may
-    // have been waiting for that count, so poll the peers and decide again now.
+    // The bootstrap of a single-member cluster waits for the StatefulSet's replica count. If this call has delivered
+    // that count for the first time, poll the peers now instead of after the backoff.
     if (is_first) next_round_ = std::min(next_round_, now);
     on_tick(now);
     return false;
@@ -161,9 +161,9 @@ void FoundingFsm::on_restore_waived(base::Instant now) {
   if (may_change_terms()) search_anew(now, "this member waits for no restore any more; asking all again");
 }
 
-// Discards all HELLO responses and polls the peers again, because responses given under a different member count or
-// token prove nothing. A two-phase commit that this member coordinates is not aborted here, but only when the new
-// responses are evaluated.
+// Discards all HELLO responses and polls the peers again, because the responses predate a change of the bootstrap
+// settings. This function does not abort a bootstrap in progress. evaluate_coordinator() decides that from the new
+// responses.
 void FoundingFsm::search_anew(base::Instant now, std::string reason) {
   pending_.clear();
   answers_.clear();

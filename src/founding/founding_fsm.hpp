@@ -43,7 +43,7 @@ class FoundingFsm {
   // either at once or after a Persist has completed.
   void on_request(base::Instant now, std::uint64_t request_id, const BootstrapRequest& request);
   void on_persisted(base::Instant now, std::uint64_t persist_id);
-  // BootstrapFsm forwards to the next six functions and documents them.
+  // The next six functions are documented at the BootstrapFsm functions of the same names.
   bool on_expect_stated(base::Instant now, std::uint32_t expect);
   bool on_replicas(base::Instant now, discovery::Replicas replicas);
   bool on_expect_given(base::Instant now, std::uint32_t expect, bool single);
@@ -89,8 +89,8 @@ class FoundingFsm {
     std::map<base::NodeId, PeerInfo> infos;  // The answer of each peer, excluding this member.
     // For each existing cluster, the HELLO response of one of its members.
     std::map<base::ClusterId, const PeerInfo*> clusters;
-    // The clusters whose members responded to HELLO, but which this member must not join because another cluster
-    // replaces them.
+    // The clusters that answered HELLO but that this member must not join. Each has to stop serving clients in favour
+    // of another cluster behind the same service.
     std::set<base::ClusterId> given_up;
     // The answers of the peers whose names differ from this member's name only in the ordinal, keyed by that ordinal.
     std::map<std::uint32_t, std::vector<const PeerInfo*>> ordinals;
@@ -113,8 +113,8 @@ class FoundingFsm {
     count,  // The number N of initial members is configured, and they are named NAME-0 to NAME-(N-1).
     // The initial members are given by a list of peers, or by their number and the StatefulSet's first ordinal.
     stated,
-    // The initial members are simply all peers that have responded. A slow peer could still be missing, so they must
-    // stay the same for BootstrapOptions::infer_settle before the bootstrap.
+    // The initial members are simply all peers that have responded. To give slow peers a chance, the bootstrap waits
+    // until that list has been stable for BootstrapOptions::infer_settle.
     seen,
   };
   // The initial members that this member would bootstrap with, based on one round of HELLO answers.
@@ -148,13 +148,13 @@ class FoundingFsm {
     // The id of the peer's request that caused this write of the bootstrap state, if any. The request is acknowledged
     // once the write is durable.
     std::optional<std::uint64_t> request_id;
-    // Set if this write records that the coordinator has abandoned a bootstrap attempt. It lists the attempt's initial
-    // members, which are notified once the write is durable.
+    // The initial members to which this member sends ABORT once `meta` is durable. Set only if this member is
+    // abandoning a bootstrap that it coordinates.
     std::optional<FounderSet> aborts;
     // The members of the cluster that this member is joining. They are reported in the Join action once `meta` is
     // durable.
     std::vector<core::Member> members;
-    // The reason why this member abandons its bootstrap attempt, if the new `meta` records that it does.
+    // If this member is abandoning its bootstrap attempt, the reason to show to the operator.
     std::string reason;
   };
 
@@ -290,13 +290,13 @@ class FoundingFsm {
   base::Instant settling_since_;
   std::uint32_t settling_rounds_ = 0;
   Basis settling_basis_ = Basis::count;
-  // The member_hash() of the initial members that this member would bootstrap with. Peers compare this hash to check
-  // that they have chosen the same members. The hash is 0 once this member is in the state `prepared`. It is also 0 if
-  // the member count is configured and the pods are numbered from 0, because the choice is then unambiguous.
+  // The member_hash() of the initial members that this member has chosen. It is sent in HELLO, so that peers can check
+  // that they have chosen the same members. It is 0 if the initial members are NAME-0 to NAME-(expect-1), which needs
+  // no check. It is also 0 in the state `prepared`, where own_info() hashes `prepared_` instead.
   std::uint64_t observed_hash_ = 0;
   std::set<base::ClusterId> clusters_seen_;
-  // The clusters that may hold keys. A cluster is included if one of its members has said so in HELLO, or runs a
-  // version whose HELLO lacks that information.
+  // The clusters that have reported in HELLO that they hold keys. Clusters of versions too old to report this are
+  // included too, to be safe.
   std::set<base::ClusterId> clusters_with_data_;
   // A message for the operator. It is set if the last round of HELLO requests found a peer that is waiting to be added
   // to a cluster. This member does not bootstrap while it is set.

@@ -10,7 +10,7 @@ namespace whitewater::founding {
 namespace {
 
 constexpr base::Duration hasten_pause = base::seconds(1);
-// The maximum number of existing clusters that this member remembers having been contacted by.
+// The size limit of FoundingFsm::heard_, which lists the existing clusters that have contacted this member.
 constexpr std::size_t clusters_max = 8;
 
 }  // namespace
@@ -31,8 +31,8 @@ void FoundingFsm::on_member_heard(base::Instant now, base::ClusterId cluster_id,
 }
 
 // Polls the peers sooner than planned, because a peer that has connected to this member is probably reachable by now.
-// If connections work in one direction only, the peer keeps connecting but never answers. The limit of once a second
-// keeps that from causing constant polling.
+// This happens at most once per second. Otherwise a peer that keeps connecting but cannot be reached would cause
+// constant polling.
 void FoundingFsm::hasten(base::Instant now, const base::HostPort& address) {
   const auto known = answers_.find(address);
   const bool answers_already = known != answers_.end() && (known->second.info || known->second.is_pending);
@@ -43,8 +43,8 @@ void FoundingFsm::hasten(base::Instant now, const base::HostPort& address) {
 
 void FoundingFsm::hear_member(base::Instant now, base::ClusterId cluster_id, const std::string& name,
                               const std::string& advertise) {
-  // If the sender belongs to the very cluster that this member is prepared to bootstrap, the coordinator must have
-  // committed the bootstrap. Commit it here too, without waiting for COMMIT.
+  // If the sender already belongs to the cluster that this member has accepted a PREPARE for, the bootstrap's two-phase
+  // commit has succeeded. Commit it here too, without waiting for COMMIT.
   if (meta_.state == MemberState::prepared && cluster_id == cluster_id_of(prepared_)) commit_own();
   // Contact from a member of an existing cluster normally blocks the bootstrap. Ignore the contact if this member holds
   // restored data, because that data is meant to replace the old cluster. The bootstrap is still blocked if the old
@@ -64,9 +64,9 @@ std::string FoundingFsm::describe_heard() const {
          "it is answered, and founds nothing before that cluster is silent and every known peer answers without it";
 }
 
-// Forgets the clusters that once contacted this member and no longer exist, because they would block the bootstrap
-// forever. This happens when all pods are deleted at once, and an old pod contacts a new pod just before exiting. A
-// cluster is forgotten only if every existing pod answers, because a silent pod may belong to it.
+// Removes clusters that no longer exist from `heard_`, because this member does not bootstrap while `heard_` has an
+// entry. For example, an old pod may have contacted this member just before all old pods exited. Nothing is removed
+// while a discovered pod is silent, because that pod may belong to such a cluster.
 void FoundingFsm::forget_heard(base::Instant now, const Round& round) {
   if (round.infos.empty() || !round.clusters.empty() || !round.waiting.empty()) return;
   for (const auto& [address, known] : book_.discovered) {

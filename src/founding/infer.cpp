@@ -83,9 +83,9 @@ std::string FoundingFsm::describe_disagreement(const Round& round, const Founder
   return {};
 }
 
-// Checks the initial members `set` of an incoming PREPARE. They must match those of the PREPARE that this member has
-// already accepted, or else the peers that it currently sees. Returns the reason for refusing, or an empty string if
-// they match.
+// Compares the initial members `set` of an incoming PREPARE with this member's own choice. That choice comes from the
+// PREPARE accepted earlier, if there is one, and otherwise from the latest poll of the peers. Returns the reason for
+// refusing, or an empty string if they match.
 std::string FoundingFsm::refusal_of_unseen(const FounderSet& set) const {
   const auto& own = meta_.state == MemberState::prepared ? prepared_ : settling_;
   if (has_same_members(own, set)) return {};

@@ -3,8 +3,8 @@
 #include "base/assert.hpp"
 #include "founding/founding_fsm.hpp"
 
-// This file chooses the initial members by their names (bootstrap rule 9). By default the ordinals in the names count
-// from 0, so every member knows the names of the initial members before it has seen any peer.
+// This file chooses the initial members by their names (bootstrap rule 9). By default, N initial members are called
+// NAME-0 to NAME-(N-1). Every member can derive that list from its own name and N, without having seen a peer.
 namespace whitewater::founding {
 
 namespace {
@@ -193,9 +193,9 @@ FoundingFsm::Proposal FoundingFsm::propose_everybody(const Round& round) const {
 // Proposes the members with ordinals 1 to `expect` as the initial members, if exactly those exist and no member 0 is
 // known. Machines are often numbered from 1, and pods can be too (spec.ordinals.start).
 //
-// This cannot create two clusters, even if a member 0 exists unseen. Its bootstrap would need member 1 too, and a
-// member takes part in only one bootstrap at a time. Accepting any first ordinal would be unsafe: with `expect` = 3,
-// pods 3 to 5 could create one cluster and pods 0 to 2 another.
+// This cannot create two clusters, even if an undiscovered member 0 exists. A bootstrap that starts at member 0 also
+// includes member 1, which takes part in only one bootstrap at a time. Accepting any first ordinal would be unsafe:
+// with `expect` = 3, pods 3 to 5 could create one cluster and pods 0 to 2 another.
 std::optional<FoundingFsm::Proposal> FoundingFsm::propose_from_one(const Round& round) const {
   if (stated_first_) return std::nullopt;
   std::set<std::uint32_t> ordinals{*ordinal_};

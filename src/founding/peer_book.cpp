@@ -31,7 +31,7 @@ bool PeerBook::take(const discovery::PeerSet& peers) {
 }
 
 void PeerBook::add_contact(base::Instant now, const base::HostPort& address, const std::string& peer_name) {
-  // A peer now advertises this address, so it no longer leads to this member, even if it once did.
+  // A peer now advertises `address`, so stop treating that address as one of this member's own.
   own_addresses.erase(address);
   if (discovered.contains(address)) return;
   if (!contacts.contains(address) && contacts.size() == contacts_max) {

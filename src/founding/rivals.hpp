@@ -1,5 +1,6 @@
-// These pure functions decide which of two clusters under one service keeps serving clients (rule 8 of
-// docs/decisions/0005). The members of both clusters compare the same facts, so they reach the same decision.
+// The pods behind one Kubernetes Service, or any other group of discovered peers, can accidentally form two clusters.
+// These pure functions decide which cluster keeps serving clients (rule 8 of docs/decisions/0005). The members of both
+// clusters compare the same facts, so they reach the same decision.
 #pragma once
 
 #include <string>
@@ -22,13 +23,13 @@ struct Contender {
 [[nodiscard]] inline bool is_majority(const ClusterFacts& facts) { return facts.has_leader && !facts.is_lone; }
 
 // Returns true if the cluster `one` must stop serving clients because it has a single member, while the cluster
-// `beside` has a working majority. The single member was probably started as a test, or from a backup that was restored
-// by mistake. Returns false if only `one` holds data.
+// `beside` has a working majority. The single member was probably started as a test, or restored from a backup by
+// mistake. The result is always false if `one` holds data and `beside` is empty.
 [[nodiscard]] bool is_stray(const ClusterFacts& one, const ClusterFacts& beside);
 
 // Returns the reason why cluster `a` takes precedence over cluster `b`, worded as the end of a sentence about `a`.
-// Returns an empty string if `b` takes precedence. Exactly one of the two wins, unless one of them runs a version that
-// sends no ClusterFacts. In that case a cluster that holds data never loses.
+// Returns an empty string if `b` takes precedence. If one cluster is too old to send ClusterFacts, the other takes
+// precedence exactly if it holds data.
 [[nodiscard]] std::string reason_to_stay(const Contender& a, const Contender& b);
 
 // Returns advice for the operator on how to dissolve the cluster `loser` in favour of `winner`. The text also explains

@@ -19,8 +19,8 @@ namespace whitewater::kv {
 class AppliedDigests {
  public:
   static constexpr std::uint64_t lasting_step = 256;
-  // The capacity of each of the two ring buffers that hold the store's hashes for past applied indexes, at 16 bytes for
-  // each index. One ring covers the newest indexes, and the other the newest multiples of lasting_step.
+  // The capacity of each of the two ring buffers of store hashes, at 16 bytes per element. One ring has an element for
+  // every applied log index. The other has one for every `lasting_step` indexes, so it reaches further back.
   static constexpr std::size_t points_max = 4096;
 
   // `first` is the store's current applied index. `state` is a digest of everything but the keys, such as the
@@ -30,12 +30,11 @@ class AppliedDigests {
   // the records that the entry wrote and erased.
   void on_applied(base::Index index, std::uint64_t effects, std::uint64_t state);
 
-  // Returns the applied index at which this store was opened. between() accepts this index for as long as the store is
-  // open.
+  // Returns the store's applied index at the time when the store was opened. The hashes for this index are never
+  // evicted, so it is always a valid argument of between().
   [[nodiscard]] base::Index first() const { return first_; }
-  // Returns a recent applied index at which members can compare the hashes of their stores, even if the comparison is
-  // slow. It is the latest multiple of lasting_step, or first() if that is later. The hashes at those multiples are
-  // kept until about a million more log entries have been applied.
+  // Returns a recent applied index whose hashes stay available for about a million more log entries. Members use it for
+  // long-running comparisons of their stores. It is the latest multiple of `lasting_step`, or first() if that is later.
   [[nodiscard]] base::Index lasting() const;
   // Returns a digest that is equal on two members if the entries in (after, upto] had the same effects on both and
   // their state at `upto` is the same. `after` may equal `upto`. Returns nullopt if no digest is kept for one of the

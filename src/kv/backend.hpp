@@ -216,9 +216,9 @@ class Backend {
   // null while the disk is full.
   [[nodiscard]] virtual std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) = 0;
 
-  // Writes records without a meta record, for a snapshot that is still being received (kv/snapshot.hpp). It may be
-  // called only before the first write(), which turns the records into a valid store. If the backend is reopened before
-  // that write(), it is rejected as damaged.
+  // Writes records of a snapshot that is still being received (kv/snapshot.hpp), without the store's metadata. Call it
+  // only before the first write(). That write() adds the metadata and makes the store valid. Until then, reopening the
+  // backend fails with a damage error.
   [[nodiscard]] virtual bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) = 0;
 
   // Starts a flush of everything written so far. flushed_index() shows when the data is durable.

@@ -67,8 +67,8 @@ struct Writes {
 Refusal collect_writes(const std::vector<RequestOp>& ops, Writes& out);
 
 // Adds to `out` the keys that the nested transaction `txn` may write. Both of its branches may put the same key,
-// because only one of them runs. Returns duplicate_key if either branch puts a key that `out` already has as put or
-// deleted.
+// because only one of them runs. Returns duplicate_key if `txn` puts a key that is already in `out.puts` or
+// `out.deletes`.
 Refusal collect_nested(const TxnRequest& txn, Writes& out) {
   Writes nested;
   Writes other;

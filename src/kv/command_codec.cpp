@@ -210,8 +210,8 @@ void encode(ByteWriter& writer, const ChangeAuth& change) {
   writer.blob(change.permission.range_end);
 }
 
-// Estimates the encoded size of `txn` for reserving the buffer. The estimate is enough for a transaction on single
-// keys, so its values are not copied again by a reallocation.
+// Estimates the encoded size of `txn`, so that the encoder can reserve its buffer once. The estimate may be too low if
+// `txn` has key ranges or nested transactions.
 std::size_t usual_size_bytes(const TxnRequest& txn) {
   constexpr std::size_t numbers_bytes = 24;
   std::size_t bytes = 0;

@@ -1,7 +1,7 @@
 // CompactionWalk makes one pass over all keys and removes the records that a compaction has made obsolete. It works in
-// bounded steps, and the store keeps running between them. Because it visits every key, the store needs no bookkeeping
-// for a record until that record is obsolete. After a crash the pass starts over and finds only the remaining records.
-// The Store owns the walk and uses it on its thread.
+// bounded steps, and the store keeps running between them. The pass finds the obsolete records by itself, so writes do
+// not have to track them. After a crash the pass starts over and finds only the remaining records. The Store owns the
+// walk and uses it on its thread.
 //
 // The walk first drops a large batch of records from the index. It then erases them from the backend in revision order,
 // which is the order of the backend's files. Erasing in key order would make the backend rewrite every file many times.
@@ -19,8 +19,8 @@ namespace whitewater::kv {
 
 class CompactionWalk {
  public:
-  // A call of step() that may remove N obsolete records visits at most N times this many keys. This bounds its duration
-  // even if the keys have nothing to remove.
+  // step() visits at most `records_max * keys_per_record` keys. This keeps a step short even if it finds no obsolete
+  // records.
   static constexpr std::size_t keys_per_record = 8;
 
   enum class Step : std::uint8_t {
@@ -42,8 +42,8 @@ class CompactionWalk {
   // The ids of the records that a compaction will erase from one span of `period_revisions` consecutive revisions. Each
   // key's records are erased from oldest to newest, so a crash leaves no gap in a key's history.
   //
-  // Most revisions change only one key, whose record has sub-revision 0. While that is true of all listed records, they
-  // are stored compactly as one bit per revision in `firsts`.
+  // Most revisions change a single key, so most records have sub-revision 0. Such ids need only one bit each in
+  // `firsts`. The first id with another sub-revision switches the whole span to the list `ids`.
   struct Period {
     std::bitset<period_revisions> firsts;
     // The ids of the obsolete records to erase. It stays empty as long as the bitmap `firsts` can represent them all,

@@ -15,9 +15,9 @@ bool FlushPlanner::maybe_hold(const WriteGroup& group) {
   WW_ASSERT(group.meta.applied == meta_.applied);
   // Never defer a write that changes the store's metadata, such as the last step of a compaction.
   if (group.meta != meta_) return false;
-  // A compaction's erases are deferred until the next large flush, and then get an SST file of their own. Mixed with
-  // new records, they would make the new file overlap older ones. If too many erases are waiting, writes are so slow
-  // that the flush may be far off. So stop deferring until it happens.
+  // Defer a compaction's erases until the next large flush, so that they get an SST file of their own. Mixed with new
+  // records, they would make the new file overlap older ones. If the list of deferred erases is full, write erases
+  // immediately until the next large flush.
   if (held_erases_.size() + group.erases.size() > limits_.held_erases_max) is_holding_ = false;
   if (is_holding_) held_erases_.insert(held_erases_.end(), group.erases.begin(), group.erases.end());
   return is_holding_;
@@ -26,9 +26,9 @@ bool FlushPlanner::maybe_hold(const WriteGroup& group) {
 GroupPlan FlushPlanner::plan(const WriteGroup& group) const {
   WW_ASSERT(group.meta.applied >= meta_.applied);
   GroupPlan plan;
-  // Bootstrapping a cluster from a restored store may lower the store's revision. Each copy of the store's metadata is
-  // keyed by its revision, and startup reads the copy with the highest key. The previous copy must therefore always be
-  // erased in this case, or it would hide the new one.
+  // Bootstrapping from a restored store may lower the store's revision. The store's metadata is keyed by revision, and
+  // startup reads the copy with the highest key. So after a decrease, the old copy must be erased, or startup would
+  // read it instead of the new one.
   plan.lowers_revision = group.meta.current < meta_.current;
   if (plan.lowers_revision) {
     WW_ASSERT_MSG(group.meta.applied == Index(1) && group.puts.empty(), "only a founding lowers the revision");
@@ -48,9 +48,9 @@ FlushNeed FlushPlanner::on_written(const WriteGroup& group, std::uint64_t buffer
   on_meta(group.meta);
   is_meta_left_ = false;
   if (group.is_compaction) forget_held_erases();
-  // Flush a little before RocksDB would, so that the next write knows that it starts a new SST file. Each write
-  // normally deletes the previous copy of the store's metadata. After an unplanned flush, that copy's key would appear
-  // in both the flushed file and the next one, and their key ranges would overlap.
+  // Flush shortly before RocksDB would, so that the planner knows where each SST file ends. Each write normally deletes
+  // the previous copy of the store's metadata. The first write after a flush must skip that deletion, or the new file's
+  // key range would overlap the flushed file's.
   const bool is_full = buffered_bytes >= limits_.write_buffer_bytes / 8 * 7;
   if (is_flush_due_ || is_full) return FlushNeed::now;
   // A compaction's deletions release disk space only after they have been flushed from the write buffer. So when a

@@ -5,9 +5,9 @@
 //
 // Records are keyed by revision, so only erases make a new table overlap older ones. There are three rules
 // (docs/decisions/0019-speed.md):
-// 1. Each write stores the store's metadata under the newest revision, and erases the previous copy. That erase is
-//    skipped right after a large table was flushed, because it would make the next table overlap the large one. Small
-//    tables may overlap, so that RocksDB merges them.
+// 1. Each write includes a new copy of the store's metadata, keyed by the newest revision, and erases the previous
+//    copy. The first write after a large flush skips the erase, so that the next table does not overlap the large one.
+//    Small tables may overlap, so that RocksDB merges them.
 // 2. While new records are filling large tables, the erases of an MVCC compaction are deferred and get their own table.
 // 3. A flush that cannot start now is retried after the next write.
 //
@@ -27,8 +27,9 @@ namespace whitewater::kv {
 
 struct FlushLimits {
   std::uint64_t write_buffer_bytes = 0;
-  // If a flush produces an SST file of at least this size, the next file's key range is kept from overlapping it, so
-  // that RocksDB need not rewrite it. Smaller files may overlap, so that RocksDB merges them.
+  // SST files of at least this size count as large. The planner keeps the next file's key range from overlapping a
+  // large file, so that RocksDB can move both without rewriting them. Smaller files may overlap, so that RocksDB merges
+  // them.
   std::uint64_t separate_table_bytes_min = 0;
   // The maximum number of a compaction's erases that are deferred in order to get an SST file of their own. They are
   // written in one turn of the event loop, which takes about 10 ms for this many.
@@ -47,8 +48,8 @@ struct GroupPlan {
 
 enum class FlushNeed : std::uint8_t {
   none,
-  // The backend should check the free disk space, and flush if it is low. This is a separate value so that ordinary
-  // writes avoid the system call for that check.
+  // The backend should flush only if the disk is nearly full. Checking that costs a system call, so the planner
+  // requests it only when a compaction finishes.
   if_room_is_short,
   now,
 };
@@ -57,9 +58,9 @@ enum class FlushNeed : std::uint8_t {
 enum class FlushStep : std::uint8_t {
   switch_small_table,
   switch_separate_table,
-  // Writes the postponed deletions of an MVCC compaction into the empty write buffer, so that they get a separate SST
-  // file. Unlike other writes, this one omits the store's metadata. The metadata's key is the newest revision, which
-  // would stretch the file's key range over all newer files.
+  // Writes the deferred erases of an MVCC compaction into the empty write buffer, so that they get their own SST file.
+  // That file should cover only old revisions, so that it does not overlap newer files. This write therefore omits the
+  // store's metadata, which is keyed by the newest revision.
   write_held_erases,
   switch_erases,
   done,

@@ -42,9 +42,9 @@ void HistoryRead::end_piece() {
     upto_ = last_;
     return;
   }
-  // This step of the read stopped at its size limit, possibly in the middle of a revision. An incomplete revision is
-  // dropped and left to the next HistoryRead. If it is the only revision so far, it is kept and the next step continues
-  // it.
+  // The size limit was reached, possibly in the middle of a revision. The result must contain only complete revisions,
+  // so drop a partial last revision. If that would leave the result empty, keep the partial revision and continue
+  // reading it in the next step.
   WW_ASSERT(!changes_.empty());
   const Revision newest = changes_.back()->kv.mod_revision;
   if (refused_.main > newest) {

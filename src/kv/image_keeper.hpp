@@ -25,8 +25,8 @@ class ImageKeeper {
   // records that the store has. `point` is the store's current position in its history, and `written` is the store's
   // write volume since it was opened (see scan_units()). Returns false if saving cannot start now.
   [[nodiscard]] bool begin(ImagePoint point, std::uint64_t written);
-  // Continues writing the new copy of the key index, by about `units` records. `applied` is the store's applied index,
-  // or nullopt while an entry is only partly applied.
+  // Continues saving the key index to disk after begin(), and serializes about `units` more records. `applied` is the
+  // store's applied index, or nullopt while an entry is only partly applied.
   void step(std::size_t units, std::optional<Index> applied);
   // Discards the unfinished copy of the key index, if any. The store calls this when a compaction starts to remove
   // records.
@@ -42,11 +42,11 @@ class ImageKeeper {
  private:
   struct Image {
     ImagePoint point;
-    // The store's write volume at the time when it began to save this copy of the key index. The volume is counted from
-    // the opening of the store, in the unit of scan_units().
+    // How much the store had written when saving this copy of the key index began. It is counted since the store was
+    // opened, in scan_units().
     std::uint64_t written = 0;
-    // If this copy of the key index was loaded when the store was opened, the cost of reading the records that were
-    // newer than the copy (see scan_units()). Otherwise 0.
+    // How much data startup had to read in addition to this saved key index, in scan_units(). It is 0 unless startup
+    // loaded this copy.
     std::uint64_t replayed = 0;
   };
   struct Draft {

@@ -28,9 +28,8 @@ class ImageReader {
 
  private:
   [[nodiscard]] bool is_good() const { return image_.doubt == nullptr; }
-  // Checks a condition on the saved key index that is being loaded. If the condition `holds` is false, the file is
-  // rejected and `doubt` is recorded as the reason, unless there is an earlier one. Returns true if no check has failed
-  // so far.
+  // Rejects the saved key index that is being loaded unless the argument `holds` is true. `doubt` is the reason to
+  // report, and only the first reason is kept. Returns true if no check has failed so far.
   bool require(bool holds, const char* doubt = damaged) {
     if (!holds && is_good()) image_.doubt = doubt;
     return is_good();

@@ -20,10 +20,10 @@ struct ImageStatus {
   std::uint64_t written = 0;
   // The records that a restart would now have to read to rebuild the key index, as measured by scan_units().
   std::uint64_t backlog = 0;
-  // Applies while a new copy of the key index is being saved. It is the cost of reading the records that are newer than
-  // that copy, which a restart would still have to do (see scan_units()).
+  // The value that `backlog` would have if the copy of the key index that is being saved were already complete.
   std::uint64_t draft_backlog = 0;
-  std::uint64_t index_units = 0;  // The approximate number of records that a saved copy of the key index would list.
+  // The size of a saved copy of the key index, estimated as one unit for each record that the index lists.
+  std::uint64_t index_units = 0;
   // True if the store has been written to and compacted since the key index was last saved. A new copy is then needed
   // soon, because a saved index is unusable once the store is compacted beyond the revision at which it was saved.
   bool is_compacted_since = false;

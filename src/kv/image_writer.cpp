@@ -76,9 +76,8 @@ bool ImageWriter::write_keys(const StoreIndexes& indexes, std::size_t units) {
   auto place = indexes.keys->lower_bound(next_key_);
   auto scout = place;
   for (std::size_t visited = 0; place.is_valid(); place.next(), next_mark_ = 0) {
-    // `scout` is a second iterator over the key index that runs ahead of `place`. Its only purpose is that next()
-    // prefetches each index entry into the CPU cache. Prefetches that are issued in a batch overlap better than
-    // prefetches that are mixed with other work.
+    // Advancing an iterator prefetches index entries into the CPU cache. So run a second iterator, `scout`, ahead of
+    // `place`. It advances in bursts, which lets the CPU overlap the memory accesses.
     if (visited++ % scouted_keys == 0) {
       for (std::size_t i = 0; i < scouted_keys && scout.is_valid(); ++i) scout.next();
     }
@@ -103,9 +102,9 @@ void ImageWriter::write_key(std::string_view key) {
   last_key_ = key;
 }
 
-// Serializes one revision of a key into the saved key index. The index knows the version, creation revision and lease
-// only for a key's newest revision, so older puts get placeholder values. That is harmless, because loading also keeps
-// these values only from the newest revision.
+// Serializes one revision of a key. For older revisions, the version, creation revision and lease are not in memory, so
+// placeholders are written. The placeholders are harmless, because the loader overwrites them with the values of the
+// key's newest revision.
 void ImageWriter::write_record(const IndexEntry& entry, std::size_t position, const LeaseTable& leases) {
   const RecordMark mark = entry.mark(position);
   if (mark.tombstone) return write_item(ImageItem::record, {number(mark.main), mark.sub, 0});

@@ -23,9 +23,9 @@ class ImageWriter {
 
   // Serializes about `units` more records. Returns true once nothing is left.
   [[nodiscard]] bool write_some(const StoreIndexes& indexes, std::size_t units);
-  // Finishes the serialized key index, and stores the current applied index `applied` in it. The output lacks some
-  // details of keys that were overwritten during serialization, and startup gets those from the keys' newer records. A
-  // store can therefore use the output only if it has applied the log up to `applied`.
+  // Finishes the serialized key index, and records the store's current applied index in it. A key that was overwritten
+  // during serialization is saved incompletely, and startup must complete it from the key's newer records. Startup
+  // therefore rejects the output if the store has not reached `applied`, because those records may be missing.
   void end(Index applied);
   // Returns true if complete blocks are ready for take_bytes().
   [[nodiscard]] bool has_bytes() const { return !sealed_.empty(); }

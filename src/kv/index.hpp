@@ -86,9 +86,9 @@ class KeyIndex {
   const IndexEntry& put(std::string_view key, RecordId id, std::size_t value_bytes);
   // Records the deletion of `key`. Returns false and changes nothing if the key does not currently exist.
   bool remove(std::string_view key, RecordId id);
-  // Adds a stored record while the index is being rebuilt. It works like put() or remove(), but takes `outcome` from
-  // the record, where version 0 means a tombstone. Changes up to `compacted` are not entered into count_log_. Returns
-  // null for a tombstone that needs no index entry.
+  // Adds a stored record while the index is being rebuilt. `outcome` is the record's creation revision and version, and
+  // is all zero for a tombstone. Changes up to `compacted` are not entered into count_log_. Returns null for a
+  // tombstone that needs no index entry.
   const IndexEntry* restore(std::string_view key, RecordId id, PutOutcome outcome, std::size_t value_bytes,
                             Revision compacted);
 

@@ -115,8 +115,8 @@ class IndexEntry {
     __builtin_prefetch(reinterpret_cast<const char*>(this) + 64);
   }
   void prefetch_history() const { __builtin_prefetch(older_.get()); }
-  // Prefetches the end of the key's list of older revisions, to which the next push() appends. It reads the memory that
-  // prefetch_history() fetches, so call that function first.
+  // Prefetches the end of the key's list of older revisions, to which the next push() appends. Call prefetch_history()
+  // first, because finding the end requires reading the start of the list.
   void prefetch_history_end() const;
 
   // Appends the newest record to the key's history. Deleting a key allocates nothing, so deletes still work when the
@@ -140,7 +140,8 @@ class IndexEntry {
     std::uint64_t value_bytes_high : high_bits;
   };
   union State {
-    // The key's creation revision, version and part of its value size. This field is valid only while the key exists.
+    // The key's creation revision, its version, and the upper 14 bits of its value's size. Valid only while the key
+    // exists.
     Put put;
     // The key's last record before its deletion. This field is valid only while the key is deleted. Its revision
     // (`deleted.main`) is 0 if the index holds no such record.

@@ -113,8 +113,9 @@ LoadedIndexes load_indexes(Backend& backend) {
     LoadedIndexes loaded;
     doubt = load_with_image(backend, *file, meta, loaded);
     if (doubt == nullptr) return loaded;
-    // Remove the saved key index, which was rejected. If it is newer than the store, it would appear valid once the
-    // store has caught up, even with a different history.
+    // Delete the rejected copy of the key index. It may have been rejected only because its revision is ahead of the
+    // store's. The store could later reach that revision through different writes, and a restart would then wrongly
+    // accept the copy.
     file->remove();
   }
   LoadedIndexes loaded = scan(backend, meta);

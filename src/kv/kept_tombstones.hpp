@@ -25,14 +25,14 @@ class KeptTombstones {
   [[nodiscard]] std::vector<RecordId> obsolete(Revision compacted, std::size_t count_max) const;
   // Removes `ids` after the backend has erased them. They must be a result of obsolete().
   void forget(std::span<const RecordId> ids);
-  // Removes all tombstones whose revision is below `compacted`, after the backend has erased them. It does not visit
-  // them one by one, because their count may have been read from disk, and a corrupt count could be huge.
+  // Removes all tombstones whose revision is below `compacted`, after the backend has erased them. It drops whole
+  // revisions at once, so it stays fast even if a corrupt file has claimed billions of tombstones.
   void forget_below(Revision compacted);
 
   // Returns the revision of the newest tombstone, or zero if there are no tombstones.
   [[nodiscard]] Revision newest_revision() const { return revisions_.empty() ? 0 : revisions_.rbegin()->first; }
-  // Returns the total size of the tombstones. All tombstones of a revision are counted until the last of them has been
-  // removed.
+  // Returns the total size of the tombstones. Sizes are tracked per revision, so the total decreases only when a
+  // revision's last tombstone is removed.
   [[nodiscard]] std::uint64_t record_bytes() const { return record_bytes_; }
 
  private:

@@ -129,9 +129,8 @@ KeyValue RecordOverlay::read_key_value(RecordId id, Caching caching) const {
 
 void RecordOverlay::for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const {
   bool is_wanted = true;
-  // Read from the backend first, unless the caller has already seen all of its records, as a nearly up-to-date reader
-  // usually has. Keep `after` at the last visited id. A record that is both in the backend and still in memory is then
-  // visited only once.
+  // Read from the backend first, unless `after` is past the backend's last record. Advance `after` with each visited
+  // record, so that a record that is also still in memory is not visited twice.
   if (after < RecordId{backend_.meta().current, record_sub_meta}) {
     const auto visit_persisted = [&](RecordId id, std::string_view bytes) {
       after = id;

@@ -1,6 +1,7 @@
-// RecordOverlay holds the records that have been applied but are not yet in the backend, and serves reads that see
-// both. A record is added when its transaction executes. It moves to the backend only after its log entry is durable in
-// this member's own log. Otherwise a crash could leave the state machine ahead of its log. The Store owns the overlay.
+// RecordOverlay holds the records that have been applied but are not yet in the backend. Its reads combine these
+// records with the backend's. A record is added when its transaction executes, and moves to the backend once its log
+// entry is durable on this member. Otherwise a crash could leave the store ahead of the Raft log. The Store owns the
+// overlay.
 #pragma once
 
 #include <cstdint>
@@ -27,13 +28,12 @@ class RecordOverlay {
   // the tombstone is written to the backend. The pointer stays valid, because only a compaction frees an index entry,
   // and it waits for that write.
   void add_tombstone(RecordId id, const IndexEntry& key);
-  // Schedules the record `id` to be erased when the current log entry is written to the backend. The record must
-  // describe something other than a key, such as a lease or a user. It may already be in the backend, or still be in
-  // memory.
+  // Schedules the record `id` to be erased when the current log entry is written to the backend. `id` must not be a
+  // key's record, but for example a lease's or a user's. The record may be in the backend or still in memory.
   void erase(RecordId id);
-  // Forces the current log entry to go to the backend in a single write, so the entry must be small enough for that.
-  // Large entries are otherwise written in parts, which works only if their records form exactly one whole revision.
-  // For any entry that breaks this rule, call this function after adding its last record.
+  // Makes the current log entry go to the backend in a single write, even if it is large. Writing an entry in parts
+  // works only if it creates exactly one complete revision. For any other entry, call this function after adding the
+  // last record. The entry must be small enough for one write.
   void forbid_bulk_write() { applying_.changes_keys = false; }
   // Returns the sum of the digests of the records that were added and erased since the last end_entry().
   [[nodiscard]] std::uint64_t entry_digest() const { return applying_.digest; }
@@ -47,10 +47,10 @@ class RecordOverlay {
   void read(std::span<const RecordId> ids, Caching caching,
             const std::function<void(std::size_t, std::string_view)>& visit) const;
   [[nodiscard]] const std::shared_ptr<const RecordSource>& persisted() const { return persisted_; }
-  // Returns true if the record is still in the overlay and must be read from there, not from the backend.
+  // Returns true if the record is still only in memory, so that it cannot be read from the backend yet.
   [[nodiscard]] bool holds(RecordId id) const { return !runs_.empty() && runs_.front().id <= id; }
   [[nodiscard]] KeyValue read_key_value(RecordId id, Caching caching = Caching::fill) const;
-  // Makes the next `records_cached_ahead` records that move to the backend go into its record cache as well.
+  // Turns on write-through caching for the next `records_cached_ahead` records that are written to the backend.
   void cache_next_records() const { records_to_cache_ = records_cached_ahead; }
   // Visits the records after `after` from both the backend and the overlay in ascending order, until `visit` returns
   // false.

@@ -1,7 +1,6 @@
-// PieceBuilder assembles one RecordPiece (a batch of consecutive records) from what a possibly damaged backend can
-// read. Every implementation of Remains uses it. It keeps the piece within its id range and size limit, and reports an
-// invalid record as a hole, which is a range of unreadable ids. It does no I/O, and lives for one call of
-// Remains::read.
+// PieceBuilder assembles one RecordPiece (a batch of consecutive records) from a possibly damaged backend. It keeps the
+// piece within its id range and size limit. An invalid record is reported as a hole, which is a range of unreadable
+// ids. Every implementation of Remains::read creates one builder per call. The builder does no I/O.
 #pragma once
 
 #include <cstddef>

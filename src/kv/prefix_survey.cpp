@@ -15,8 +15,8 @@ constexpr double dominant_share = 0.9;
 // more, the size is extrapolated from a sample, so that one key cannot stall the event loop.
 constexpr std::size_t measured_marks_max = 1024;
 
-// Returns the usage of one record, based on the rounded size of its value. The index keeps only that rounded size for
-// older records.
+// Returns the key count and byte size of one revision of a key, or zeroes for a tombstone. The value's size is
+// approximate, because the index stores exact sizes only for a key's newest revision.
 KeyUsage rounded_usage(const IndexEntry& entry, const RecordMark& mark) {
   return mark.tombstone ? KeyUsage() : KeyUsage::of_pair(entry.key().size(), ValueSize::decode(mark.value_size));
 }
@@ -69,9 +69,9 @@ PrefixTally PrefixSurvey::tally_of(const IndexEntry& entry, WorkBudget& budget) 
   return tally;
 }
 
-// Returns the numbers by which a key prefix is ranked: its stored bytes, the bytes that it has gained during
-// `order_.window`, and its request load. The gain includes each key's record header, so that many new keys with empty
-// values also count.
+// Returns the numbers by which a key prefix is ranked: its stored bytes, its growth in bytes during `order_.window`,
+// and its request load. The growth includes each new key's record header. Otherwise keys with empty values would hardly
+// count.
 PrefixSurvey::Scores PrefixSurvey::scores_of(const PrefixTally& tally) const {
   constexpr auto head_bytes = static_cast<std::int64_t>(record_size_bytes(false, 0, 0));
   const double minutes = std::chrono::duration<double, std::ratio<60>>(order_.window).count();

@@ -31,8 +31,7 @@ struct SurveyOrder {
 
 class PrefixSurvey {
  public:
-  // The length limit of the key prefixes for which usage is reported. A "/" or ":" later in a key does not start a new
-  // prefix.
+  // The maximum length of a reported key prefix. The separators "/" and ":" are ignored beyond this position in a key.
   static constexpr std::size_t prefix_bytes_max = 256;
 
   explicit PrefixSurvey(SurveyOrder order);
@@ -63,9 +62,10 @@ class PrefixSurvey {
   SurveyOrder order_;
   std::size_t next_load_ = 0;
   std::string cursor_;
-  // The longest key prefix that the scan of the index is currently inside. `folders_.back()` holds its totals.
+  // The most recently visited key, up to and including its last "/" or ":". `folders_.back()` holds this prefix's
+  // totals.
   std::string path_;
-  // The totals of all nested key prefixes that the scan of the index is currently inside, from shortest to longest.
+  // The running totals of `path_` and of its parent prefixes, such as "/", "/a/" and "/a/b/", from shortest to longest.
   std::vector<Folder> folders_;
   std::array<std::vector<PrefixRow>, 3> rankings_;
 };

@@ -17,7 +17,8 @@ std::optional<OverQuota::Measure> QuotaCheck::Growth::excess() const {
 void QuotaCheck::add(const PutRequest& put) {
   QuotaTable::Entry* innermost = quotas_.innermost(put.key);
   if (innermost == nullptr) return;
-  // Nested transactions can put a key twice, so `put_keys_` remembers each key's usage after its previous put.
+  // A put is charged only for the change in the key's size. Nested transactions can put a key twice, so `put_keys_`
+  // tracks the size left by the previous put.
   KeyUsage& taken = put_keys_.try_emplace(put.key, usage_of(index_.find(put.key))).first->second;
   if (put.ignore_value) return;
   const KeyUsage before = std::exchange(taken, KeyUsage::of_pair(put.key.size(), put.value.size()));
@@ -49,9 +50,9 @@ bool QuotaCheck::check_some(WorkBudget& budget) {
   return true;
 }
 
-// Reduces `growth` by the keys under its quota that the log entry deletes, and stops as soon as the quota is no longer
-// exceeded. Returns false if `budget` ran out first. Keys are visited in one ascending pass, so a key in two deleted
-// ranges counts once.
+// Subtracts the transaction's deleted keys from `growth`, the amount that the transaction adds to one quota. It stops
+// as soon as the quota is no longer exceeded. Returns false if `budget` ran out first. Keys are visited in one
+// ascending pass, so a key in two deleted ranges counts once.
 bool QuotaCheck::subtract_deletes(Growth& growth, WorkBudget& budget) {
   const std::string& prefix = growth.entry->quota.prefix;
   for (const KeySpan& span : deletes_) {

@@ -51,8 +51,7 @@ class QuotaCheck {
   std::vector<KeySpan> deletes_;  // The deleted key ranges, sorted by their first key.
   std::vector<Growth> growths_;
   std::size_t next_ = 0;  // The index in `growths_` of the next quota to check.
-  // The key at which the scan of the transaction's deleted ranges resumes. The scan subtracts each deleted key from the
-  // usage that the transaction adds to the quota being checked.
+  // The key at which subtract_deletes() resumes after its work budget has run out.
   std::string cursor_;
   std::optional<OverQuota> refusal_;
 };

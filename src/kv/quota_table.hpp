@@ -1,6 +1,7 @@
-// QuotaTable holds the quotas by key prefix, each with the current usage of its keys. The usage is not persisted. It is
-// derived from the key index, so it is the same on every member at each log entry. The Store owns the table and uses it
-// on its own thread. The class is deterministic and does no I/O. QuotaCheck decides whether a write is refused.
+// QuotaTable holds the quota of each key prefix, and the current usage under that prefix. The usage is not persisted.
+// It is derived from the key index, so it is the same on every member at each log entry. The Store owns the table,
+// which is used only on the store's thread. The class is deterministic and does no I/O. QuotaCheck decides whether a
+// write is refused.
 #pragma once
 
 #include <cstddef>

@@ -94,8 +94,8 @@ void RangeRead::count_some(const ReadView& view, WorkBudget& budget) {
 void RangeRead::on_counted() {
   cursor_ = request_.key;
   phase_ = request_.count_only || response_.count == 0 ? Phase::done : Phase::reading;
-  // If the whole response stays in memory, reserve its space now. Growing a vector of a million pairs later would block
-  // the event loop.
+  // Reserve `response_.kvs` now, because growing a vector of a million pairs later would block the event loop. Skip
+  // this if the response is not collected in that vector, or if filters may shrink it.
   if (is_done() || limits_.total_bytes == no_limit || limits_.leaves_values || has_filters(request_)) return;
   response_.kvs.reserve(
       std::min({static_cast<std::size_t>(response_.count), pairs_max_, limits_.total_bytes / sizeof(KeyValue)}));

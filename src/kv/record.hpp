@@ -104,8 +104,8 @@ struct StoreMeta {
   // The encoded cluster configuration as of `applied`, which the store does not interpret. It is empty until the first
   // configuration is applied.
   base::SharedBytes configuration;
-  // The cluster's feature level. Format 1 of the meta record lacks this field, and is written as long as the level is 0
-  // and `are_peers_closed` is false.
+  // The cluster's feature level. While it is 0 and `are_peers_closed` is false, the struct is encoded in format 1,
+  // which has no such field.
   Level level = 0;
   // The number of non-key records, such as leases, users and quotas, written since the store reached revision
   // `current`. These records do not advance the revision, so this counter gives each of them a unique id. The next one

@@ -14,9 +14,9 @@ namespace {
 // A stream's messages up to this size are copied into the output buffer, so that several of them can be sent with one
 // write.
 constexpr std::size_t copied_bytes_max = 1UL << 10;
-// The limit on a stream's unsent output while further messages are ready to follow. It leaves room for one more message
-// of copied_bytes_max, so that the total stays below 4 KiB. With more than 4 KiB unsent, the HTTP/2 server may abort a
-// stream whose client has stopped reading.
+// A stream that has more messages to send waits once this many bytes are unsent. One more message of copied_bytes_max
+// then still keeps the backlog below 4 KiB. Above 4 KiB, the HTTP/2 server may abort a stream whose client has stopped
+// reading.
 constexpr std::size_t followed_bytes_max = 2816;
 
 bool is_grpc(std::string_view content_type) {

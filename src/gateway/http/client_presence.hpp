@@ -9,9 +9,9 @@
 
 namespace whitewater::gateway {
 
-// Waits for the outcome of `call` like service::await_outcome, but throws operation_aborted once the client has closed
-// the socket `connection`. For HTTP/2, which cancels requests itself, `connection` is -1 and is not checked. If
-// `only_reads` is true, the request may run to completion even after the client has disconnected.
+// Waits for the outcome of `call` like service::await_outcome, but throws operation_aborted if the client disconnects.
+// `connection` is the client's socket, or -1 for HTTP/2, which has its own cancellation. Set `only_reads` if the
+// request changes nothing. Such a request need not be cancelled, so it may complete even after a disconnect.
 net::Awaitable<service::OutcomeOrRefusal> await_while_connected(std::unique_ptr<service::PendingCall> call,
                                                                 int connection, net::Watchdog* watchdog,
                                                                 bool only_reads);

@@ -24,8 +24,8 @@ class LargeBody final : public net::HttpBody {
   }
 
  private:
-  // Writes the response's content. It takes `outcome` by value, so that the response is freed as soon as it is no
-  // longer charged to the memory budget.
+  // Writes the response's content. The response is charged to the memory budget only while this coroutine runs. Taking
+  // `outcome` by value ensures that its memory is freed when that charge ends.
   net::Awaitable<void> write_content(net::HttpBodyWriter* writer, service::Outcome outcome) {
     if (!outcome.chunks) {
       // Charge the response to the memory budget even if it does not fit. It already exists, and may belong to a write
@@ -42,8 +42,8 @@ class LargeBody final : public net::HttpBody {
   net::Awaitable<bool> encode_chunk(net::HttpBodyWriter* writer, service::Chunks* chunks) {
     const auto chunk = co_await service::read_chunk(chunks);
     if (!chunk) {
-      // An error response is possible only if the headers have not been sent yet. Otherwise the body is left
-      // unterminated, which shows the client that it is incomplete.
+      // If the HTTP headers have not been sent yet, send an error response. If they have, abort the response, so that
+      // the client sees a truncated body.
       if (net::HttpResponse* head = writer->unsent_head()) {
         head->status = static_cast<unsigned>(api::http_status(chunk.error().code));
         writer->end(api::encode_error(chunk.error()));

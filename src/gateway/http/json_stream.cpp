@@ -126,8 +126,9 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
     co_await writer_->write(std::move(last_part));
   }
 
-  // Begins the HTTP chunk of a watch response, which requires the line's total size. `line_` already holds all fields
-  // before the events. Still to come are a comma, the name of the event list, the events, and a closing brace.
+  // Begins the HTTP chunk that holds one watch response as a line of JSON. The chunk header needs the total size, but
+  // `line_` has only the fields before the events so far. So add the sizes of a comma, the event list's name, the
+  // events and the closing brace.
   void begin_watch_chunk(std::size_t events_bytes) {
     const std::size_t list_bytes = events_bytes == 0 ? 0 : 1 + events_.field().json_prefix.size() + events_bytes;
     writer_->begin_chunk(line_->text().size() + list_bytes + 1 + line_close.size());

@@ -268,9 +268,9 @@ struct RocksdbBackend::State {
   [[nodiscard]] GroupPlan prepare_write(const WriteGroup& group) {
     const GroupPlan plan = planner.plan(group);
     if (plan.lowers_revision) {
-      // Bootstrapping from a restored store can lower the store's revision. Reset the flushed revision in `tracker` to
-      // the new, lower value. OldMetaFilter discards store metadata from before the flushed revision, and would
-      // otherwise discard the metadata that is about to be written.
+      // Bootstrapping from a restored store can lower the store's revision, so lower the revision in `tracker` too.
+      // RocksDB's compaction filter (OldMetaFilter) deletes every copy of the store's metadata that is below the
+      // tracker's revision. Without this reset, it would delete the new copy.
       WW_ASSERT(tracker->flushed().applied == planner.meta().applied);
       tracker->reset(db->GetLatestSequenceNumber(), group.meta);
     }
@@ -321,8 +321,9 @@ struct RocksdbBackend::State {
     });
   }
 
-  // Starts a compaction that rewrites the ingested SST files, unless one is running. Until then a lost manifest cannot
-  // be rebuilt, because only the manifest reliably records an ingested file's place in the write order.
+  // Starts a compaction that rewrites the ingested SST files, unless one is running. Only RocksDB's manifest reliably
+  // records an ingested file's place in the write order. So a lost manifest cannot be rebuilt until these files have
+  // been rewritten.
   void maybe_rewrite() {
     if (!rewrite_from || state_of(rewrite, *failures, "cannot compact") == BackgroundWork::running) return;
     rewrite = start_compaction(*std::exchange(rewrite_from, std::nullopt), meta_id(planner.meta()));
