@@ -88,9 +88,9 @@ CommandResponse StandbyCommands::take_step(const MirrorTables& step) {
   if (!takes_tables(standby(), step.cause)) return ErrorCode::out_of_step;
   for (const std::string& record : step.set) tables_.set_mirrored(record);
   for (const std::string& record : step.removed) tables_.remove_mirrored(record);
-  // During the copy of a snapshot, a MirrorTables command always ends the current revision, so that later keys need a
-  // higher one. A revision counts as ended once it has a lease, auth or standby record, because those sort after its
-  // keys. If there is no such record yet, write the unchanged standby state again.
+  // While a standby copies a snapshot, this command must close the current revision to further keys. Any non-key record
+  // does that, because it sorts after the revision's keys and records are only appended. If the revision has no such
+  // record yet, create one by rewriting the standby state.
   if (state_.lease_changes == 0 && standby().is_loading) write_standby(standby());
   return Done{state_.current};
 }
@@ -152,9 +152,9 @@ CommandResponse StandbyCommands::take_step(const ChangePhase& step) {
   if (is_switch || is_forced) state.revision = state_.current;
   if (step.phase == StandbyPhase::holding || is_forced) ++state.attempts;
   if (step.phase == StandbyPhase::holding || !step.reason.empty()) state.reason = step.reason;
-  // In the phase `forced`, a cluster that has taken over keeps trying to block writes in its old source cluster. If the
-  // source's history has diverged, go directly to `promoted` instead. That cluster may have been restored for other
-  // clients, whose writes must not be blocked.
+  // After a forced takeover, this cluster normally keeps trying to block writes in its old source cluster (phase
+  // `forced`). Skip that phase if the source's history has diverged. The source may then have been restored from a
+  // backup to serve unrelated clients.
   state.phase = is_forced && state.phase == StandbyPhase::diverged ? StandbyPhase::promoted : step.phase;
   if (is_forced) {
     state.is_loading = false;

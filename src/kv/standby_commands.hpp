@@ -1,8 +1,9 @@
-// A standby is a cluster that replicates another cluster, its source. StandbyCommands applies the log commands for this
-// on both sides (standby_steps.hpp). The standby's commands copy the data. The source's only command blocks or unblocks
-// writes for a takeover by the standby.
+// A standby is a cluster that replicates another cluster, its source. StandbyCommands applies the Raft log commands in
+// standby_steps.hpp. Most of them run in the standby and copy the source's data. One runs in the source and blocks or
+// unblocks its writes, so that the standby can take over.
 //
-// The class also decides which other commands either cluster must refuse. The Store owns it. It does no I/O of its own.
+// The class also decides which ordinary commands a standby or a blocked source must refuse. The Store owns it. It does
+// no I/O of its own.
 #pragma once
 
 #include "kv/backend.hpp"
@@ -30,8 +31,8 @@ class StandbyCommands {
                   KeySpace& keys)
       : indexes_(indexes), overlay_(overlay), state_(state), tables_(tables), keys_(keys) {}
 
-  // Finds the id of the last record that this standby has copied from the cluster that it replicates, so that an
-  // interrupted copy can resume there. It is called when the store opens.
+  // Finds the id of the last record that this standby has copied from its source cluster, so that an interrupted copy
+  // can resume there. It is called when the store opens.
   void find_last_loaded(Backend& backend);
   [[nodiscard]] Execution execute(const StandbyCommand& command);
   [[nodiscard]] std::optional<ErrorCode> refusal_while_frozen(const Command& command) const;

@@ -1,7 +1,7 @@
-// A standby is a cluster that replicates another cluster, its source (docs/decisions/0025). On both sides, the store
-// keeps the state of this relationship in a single standby record, whose id is assigned like that of a lease record
-// (record.hpp). The record does not exist until that state first changes. This file only encodes and decodes;
-// StandbyCommands implements the rules.
+// A standby is a cluster that replicates another cluster, its source (docs/decisions/0025). Each of the two clusters
+// stores its StandbyState in a single record, which is created when the state first changes. The record gets its id in
+// the same way as a lease record (record.hpp). This file only encodes and decodes; StandbyCommands implements the
+// rules.
 //
 // Layout: u8 kind (8), u8 phase, u8 flags (1 is_loading, 2 was_whole, 4 forwards), the source's u64 cluster, u64 index
 // and u64 revision, u32 restarts, u64 load_revision, blob load_reason, u32 attempts, u64 revision, blob reason. The
@@ -26,36 +26,36 @@ enum class StandbyPhase : std::uint8_t {
   holding,
   fenced,    // The source cluster has confirmed that it refuses writes, so the standby can take over.
   undoing,   // The standby has abandoned its takeover, but may still have to unblock writes in the source cluster.
-  diverged,  // The cluster that this standby replicates now has a different history, for example after a restore.
-  // The standby took over without blocking writes in its old source cluster. It will block them if that cluster comes
-  // back.
+  diverged,  // The standby's source cluster now has a different history, for example after a restore.
+  // This cluster was a standby and has replaced its unreachable source cluster by force. It still tries to make the
+  // source refuse writes.
   forced,
   promoted,
 };
 
-// How a standby took over from the cluster that it replicated. This value is not stored. StandbyState::promotion()
-// derives it from StandbyState::phase and StandbyState::reason.
+// How a standby took over from its source cluster. This value is not stored. StandbyState::promotion() derives it from
+// StandbyState::phase and StandbyState::reason.
 enum class Promotion : std::uint8_t {
   none,
   planned,  // Writes to the source cluster were blocked before the standby took over, so none is missing.
   // The standby took over although writes to its source cluster could not be blocked. They will be blocked if that
   // cluster comes back.
   forced_without_fence,
-  // The standby took over while its source cluster was unreachable. The source has since come back, and the former
-  // standby has blocked its writes.
+  // The standby replaced its source cluster by force while the source was unreachable. The source has since come back
+  // and now refuses writes.
   forced_then_fenced,
-  // The standby took over after its source cluster's history had diverged, for example through a restore. Writes to the
-  // source are never blocked, because it may now belong to unrelated clients that would be locked out.
+  // The standby replaced its source cluster by force after their histories had diverged. The source is never told to
+  // refuse writes, because it may have been restored from a backup to serve unrelated clients.
   forced_from_diverged,
 };
 
-// Identifies the cluster that a standby replicates, with its Raft index and revision when the standby copied its data.
-// Each new revision takes at least one log entry, so the revision cannot grow faster than the index. If it has grown
-// faster, the cluster was restored from a backup.
+// The id, Raft index and revision of a standby's source cluster, noted when the standby copied a snapshot. The standby
+// uses them to detect that the source was restored from a backup. Without a restore, the revision never grows faster
+// than the index.
 struct SourceMark {
   std::uint64_t cluster = 0;
   std::uint64_t index = 0;
-  // The revision that the standby's source cluster had at the Raft index `index`, or a later revision.
+  // An upper bound on the revision that the standby's source cluster had at the Raft index `index`.
   Revision revision = 0;
   bool operator==(const SourceMark&) const = default;
 };
@@ -73,16 +73,15 @@ struct StandbyState {
   // Whether the standby forwards client writes to the source.
   bool forwards = false;
   SourceMark source{};
-  // How many times this standby cluster had to copy a new snapshot of the cluster that it replicates, because it could
-  // not continue change by change.
+  // How many times this standby had to copy a new snapshot of its source cluster, because it could not continue change
+  // by change.
   std::uint32_t restarts = 0;
-  // A standby cluster starts by copying a snapshot of the cluster that it replicates. This is the revision of the
-  // current or most recent such snapshot.
+  // A standby starts by copying a snapshot of its source cluster. This is the revision of the current or most recent
+  // such snapshot.
   Revision load_revision = 0;
   // Why the standby last had to copy its source cluster's data again.
   std::string load_reason{};
-  // The number of times that this standby has tried to take over from its source cluster. Each attempt blocks the
-  // source's writes under a different id.
+  // The number of times that this standby has tried to take over from its source cluster.
   std::uint32_t attempts = 0;
   // The last revision that this cluster replicated before it took over from its source cluster. It is zero until then.
   Revision revision = 0;

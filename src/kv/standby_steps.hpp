@@ -24,32 +24,31 @@ namespace whitewater::kv {
 [[nodiscard]] inline Lease lease_without_ttl(LeaseId id) { return {.id = id, .ttl_seconds = 3600, .mark = 1}; }
 [[nodiscard]] inline bool lacks_ttl(const Lease& lease) { return lease == lease_without_ttl(lease.id); }
 
-// A standby that is forced to take over advances its revision by this much. The cluster that it replicated may have
-// been ahead, and clients must not see the same revision with different contents.
+// A standby that is forced to take over advances its revision by this much. Its source cluster may have been ahead, and
+// clients must not see the same revision with different contents.
 inline constexpr Revision forced_revision_bump = 1'000'000'000;
 // The limit on the records in one LoadRecords step. It is needed because the step is applied without yielding.
 inline constexpr std::size_t load_records_max = 2048;
 
-// A command with which a standby cluster applies the next revision of the cluster that it replicates. Each change must
-// be consistent with the current state of its key. If a change attaches a key to a lease, that lease must exist.
+// A command with which a standby applies the next revision of its source cluster. Each change must be consistent with
+// the current state of its key. If a change attaches a key to a lease, that lease must exist.
 struct MirrorRevision {
   Revision revision = 0;
   std::vector<Change> changes;
 };
-// A command that gives a standby the changed leases, users, roles, auth settings and quotas of the cluster that it
-// replicates, as encoded records. A lease that still has keys is not removed. A quota is set only while the store has
-// no keys, because its usage is assumed to be zero.
+// A command that copies leases, users, roles, auth settings and quotas from a standby's source cluster into the
+// standby. `set` and `removed` hold encoded records. A lease that still has keys is not removed. Quotas are copied only
+// into a store without keys, because this command does not count existing keys against them.
 struct MirrorTables {
   enum class Cause : std::uint8_t {
-    // The leases, users, roles and quotas in this command come from a snapshot that a standby cluster is copying. The
-    // command is accepted only between BeginLoad and EndLoad. It ends the current revision, so later LoadRecords
-    // commands must start at a higher one.
+    // The command is part of a snapshot that a standby is copying from its source cluster. It is valid only between
+    // BeginLoad and EndLoad. Keys that are copied after it must have a higher revision than the store has now.
     load,
-    // A standby cluster found the changes in this command by polling the cluster that it replicates. The command is
-    // refused while a snapshot is being copied (between BeginLoad and EndLoad).
+    // A standby found the changes in this command by polling its source cluster. The command is refused while a
+    // snapshot is being copied (between BeginLoad and EndLoad).
     poll,
-    // This command carries the result of a client's lease request, which a standby cluster forwarded to the cluster
-    // that it replicates. The command is accepted only in StandbyPhase::following.
+    // A standby forwarded a client's lease request to its source cluster, and this command carries the result. It is
+    // accepted only in StandbyPhase::following.
     client,
   };
   Cause cause = Cause::poll;
@@ -94,8 +93,8 @@ struct ChangePhase {
 struct AllowForwarding {
   bool is_allowed = true;
 };
-// A command that adds or removes a write block (a fence), which a standby places on a cluster before it takes over from
-// it. The cluster refuses changes to its keys while it has at least one fence.
+// A command that adds or removes a fence. A cluster refuses changes to its keys while it has at least one fence. A
+// standby fences its source cluster before taking over, so that only one of them accepts writes.
 struct ChangeFence {
   std::uint64_t id = 0;
   bool is_raised = true;

@@ -37,8 +37,8 @@ std::shared_ptr<const RecordSource> with_own_count(const std::shared_ptr<const R
   return {std::make_shared<std::shared_ptr<const RecordSource>>(records), records.get()};
 }
 
-// Wraps a view so that the store is not closed while the view exists. It does not delay compactions, because the
-// backend itself keeps the records that a view needs.
+// Wraps a BackendView (a read-only snapshot of the store's records) and keeps the store open while the snapshot exists.
+// Compactions need not wait, because the backend itself preserves the snapshot's records.
 class HeldView final : public BackendView {
  public:
   HeldView(std::unique_ptr<BackendView> view, std::shared_ptr<HeldRevisions> held)
@@ -108,8 +108,8 @@ Store::~Store() = default;
 
 bool Store::is_held() const { return !held_->empty() || pin_.use_count() > 1; }
 
-// The constants that the inputs are multiplied by are odd. Multiplying by an odd number loses no information modulo
-// 2^64, so a change in any single input changes the digest.
+// All multipliers below are odd. Multiplying by an odd number loses no information modulo 2^64, so a change in any
+// single input changes the digest.
 std::uint64_t Store::state_digest() const {
   const std::uint64_t revisions = static_cast<std::uint64_t>(state_.current) * 0x9e3779b97f4a7c15ULL +
                                   static_cast<std::uint64_t>(state_.compacted) * 0xc2b2ae3d27d4eb4fULL;
@@ -458,9 +458,9 @@ std::unique_ptr<HeldRevisions::Hold> Store::hold(Revision revision) const {
 
 Revision Store::physically_compacted_revision() const { return backend_->meta().compaction_finished; }
 
-// A compaction starts to remove old versions only after its own log entry is in the backend. By then the newer versions
-// are in the backend too. A crash loses only the most recent writes, so it can never keep the removal of an old version
-// but lose the newer one.
+// This removes old versions of keys only after the compaction's log entry has been written to the backend. The versions
+// that supersede them were written even earlier. A crash undoes writes newest first, so it cannot lose both versions of
+// a key.
 bool Store::compact_step(std::size_t max_records) {
   WW_ASSERT(max_records > 0);
   const auto has_more = [&] { return backend_->meta().compaction_finished < removable_upto(); };
@@ -499,9 +499,9 @@ bool Store::begin_image() {
   const Revision finished = backend_->meta().compaction_finished;
   if (walk_ || finished < std::min(state_.compacted, held_->lowest()) || may_name_erased()) return false;
   if (!images_->begin({state_.current, state_.lease_changes, finished}, written_units())) return false;
-  // The new on-disk copy of the key index omits the records that the last compaction deleted. If a crash undid those
-  // deletions, the store would hold records that the index does not know. So start a flush now. Waiting for
-  // flushed_index() is not enough, because deletions do not advance it.
+  // If a compaction has just deleted records, flush those deletions now. The key index that is about to be saved no
+  // longer lists the records, so a crash must not bring them back. flushed_index() cannot show whether deletions are
+  // durable.
   if (finished >= 0 && images_->is_compaction_new(finished)) flush_async();
   return true;
 }
@@ -546,7 +546,8 @@ std::uint64_t Store::hash() const {
     hash = mix(hash ^ (static_cast<std::uint64_t>(ids[i].sub) << 32 | sums[i]));
   }
   if (state_.are_peers_closed) hash = mix(~hash);
-  // At feature level 0, the hash must equal the hash of a member whose version has no feature levels.
+  // Older Whitewater versions hash only the state above. Stop here while the cluster uses no newer feature, so that old
+  // and new members compute the same store hash.
   if (state_.level == 0) return hash;
   hash = mix(hash ^ state_.level);
   hash = mix(hash ^ indexes_.auth->checksum());
@@ -559,8 +560,8 @@ std::uint64_t Store::record_bytes() const { return indexes_.keys->record_bytes()
 
 std::uint64_t Store::index_bytes() const { return indexes_.keys->memory_bytes() + indexes_.leases->memory_bytes(); }
 
-// A backend that compresses may use less disk space than the data's logical size. The reported total is raised in that
-// case, so that it is never below the size in use.
+// With compression, the files on disk can be smaller than the data in them. `total_bytes` is then rounded up to
+// `in_use_bytes`, so that the total is never the smaller number.
 StoreSize Store::size() const {
   return {.keys = indexes_.keys->keys_alive(),
           .overlay_bytes = overlay_->bytes(),

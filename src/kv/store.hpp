@@ -60,8 +60,8 @@ struct Applied {
   std::shared_ptr<Txn> unread{};
 };
 
-// The limit on the size of records that are applied but not yet persisted. Above it, persisting waits for a busy
-// backend instead of leaving the records in memory.
+// The limit on the size of records that are applied but still only in memory. If it is exceeded, the store blocks until
+// the backend accepts more writes.
 inline constexpr std::size_t overlay_bytes_max = 64UL << 20;
 
 // Operation counts since this process started, including the operations inside transactions. They are counted in the
@@ -118,10 +118,10 @@ class Store final : private KeySpace {
   // Applies a configuration entry. The store keeps its payload, because the entry will eventually be truncated from the
   // log.
   void set_configuration(Index index, std::string_view encoded);
-  // Replaces the stored configuration with one that has other names and ids, and makes the change durable before it
-  // returns. It is for a store that moves to another cluster, and must be called before any entry is applied.
+  // Durably replaces the stored cluster configuration, so that the store can be used in a different cluster. Call it
+  // before any entry is applied.
   //
-  // If `revision` is given, the store continues at that revision, and everything before it counts as compacted. The
+  // If `revision` is given, it becomes the store's current revision, and all earlier history counts as compacted. The
   // store must then hold no record that is newer than `revision`, and no obsolete record.
   void rename_configuration(std::string_view encoded, std::optional<Revision> revision = std::nullopt);
   // Returns the feature level that this cluster uses (see kv::Level).
@@ -135,9 +135,9 @@ class Store final : private KeySpace {
   // Returns whether the store may become a standby. That requires that it has never had a key, and has no lease, user,
   // role or standby state.
   [[nodiscard]] bool is_blank() const { return standby_.is_blank(); }
-  // Returns the record id after which the next key record will be written. Normally this is the end of the current
-  // revision. While a standby copies another cluster's snapshot, the current revision may be incomplete. The result is
-  // then the id of the last copied record.
+  // Returns the record id at which the key history ends. Every new put or deletion gets a higher id. Normally the id
+  // marks the end of the current revision. While a standby copies a snapshot, it can be the id of the last copied
+  // record.
   [[nodiscard]] RecordId position() const { return standby_.position(); }
   [[nodiscard]] bool are_peers_closed() const { return state_.are_peers_closed; }
   // Returns the log index of the last ClosePeers command applied since the store was opened, or zero if there was none.
@@ -154,8 +154,8 @@ class Store final : private KeySpace {
   // Returns the key-value pair that `key` had just before `revision`, or nullopt if it did not exist. `revision` must
   // not be compacted.
   //
-  // The result is not cached, because a watcher needs each previous value only once. But the call makes the store cache
-  // upcoming writes. When those keys change again, the watcher finds their previous values in memory.
+  // A call also tells the store to cache the values that are written next. A watcher will ask for those as previous
+  // values later. The result itself is not cached, because it is needed only once.
   [[nodiscard]] std::optional<KeyValue> pair_before(std::string_view key, Revision revision) const;
   // Returns the id of the record that pair_before() would have to read from the backend. Returns nullopt if that record
   // is in memory, or if the key did not exist.
@@ -199,10 +199,11 @@ class Store final : private KeySpace {
   // other operation on the store.
   [[nodiscard]] std::shared_ptr<Txn> begin_read(TxnRequest request) const;
 
-  // Moves applied entries up to `durable` into the backend. The caller guarantees that they are durable in this
-  // member's log. One call writes one batch or passes it to the backend's thread, and returns true if another call
-  // could continue immediately. If the backend is busy, the work is left for a later call, unless more than
-  // `overlay_max` bytes are waiting.
+  // Writes one batch of applied entries to the backend, or passes the batch to the backend's thread. Entries after
+  // `durable`, the last durable index of this member's Raft log, are held back. Returns true if another batch can
+  // follow immediately.
+  //
+  // If the backend is busy, nothing is written unless more than `overlay_max` bytes are waiting.
   bool persist_some(Index durable, std::size_t overlay_max, GroupLimits limits);
   // Calls persist_some() repeatedly and waits for each write. If the backend is busy, up to `overlay_bytes_max` bytes
   // may still be left for a later call.
@@ -332,8 +333,8 @@ class Store final : private KeySpace {
   std::unique_ptr<ImageKeeper> images_;
   std::unique_ptr<RecordOverlay> overlay_;
   std::shared_ptr<HeldRevisions> held_;
-  // The handle that pin_uncompacted() shares among its callers. Each compaction clears it, and the next call creates a
-  // new one.
+  // The pointer that pin_uncompacted() gives to readers on other threads. While a reader holds a copy, compactions keep
+  // the records that it may read. Each compaction resets this field, so that later readers get a new pointer.
   mutable std::shared_ptr<const RecordSource> pin_;
   // The store's metadata as of the last applied entry. Its `compaction_finished` is stale, because only the backend's
   // copy is kept up to date.

@@ -2,13 +2,12 @@
 // repairs to try when those files are inconsistent, for example after a power failure on a disk that loses synced
 // writes. It does no I/O: rocksdb/folder.cpp reads the directory, and rocksdb/repair.cpp tries the repairs.
 //
-// RocksDB lists its SST files (tables) only in the manifest, and names the manifest only in CURRENT. If that list is
-// lost, the directory alone cannot replace it. The directory may still hold files from compactions that were
-// interrupted or not yet cleaned up, and using them would bring deleted keys back. So the store keeps a second copy of
-// the list in the file INVENTORY, which RocksDB and older versions ignore.
+// RocksDB lists its live SST files only in the manifest. A directory listing cannot replace a lost manifest. It may
+// include leftovers of compactions, which would bring deleted keys back. So the store keeps a second list of its SST
+// files in the file INVENTORY, which RocksDB and older versions ignore.
 //
-// A slightly outdated list is still usable, because every state that RocksDB has had is a complete prefix of the
-// history. The Raft log holds the entries that follow, and the server refuses a log that does not.
+// A slightly outdated list is still usable. It yields an earlier state of the store, and the Raft log supplies the
+// later entries. The server refuses to start if the log lacks any of them.
 #pragma once
 
 #include <algorithm>
@@ -105,8 +104,8 @@ struct StoreFolder {
   std::map<std::uint64_t, std::uint64_t> manifests;  // The size of each manifest, keyed by its number.
   std::set<std::uint64_t> tables;
   std::optional<StoreInventory> inventory;
-  // Whether the manifest that INVENTORY names exists and still starts with the bytes that it had when INVENTORY was
-  // written.
+  // The file INVENTORY records the number, size and checksum of RocksDB's manifest. This is true if that manifest
+  // exists and matches the checksum, ignoring any bytes appended since.
   bool has_manifest_of_inventory = false;
 
   // Returns whether no SST file was ever completed. The Raft log then still has every entry from the first one on.
@@ -167,9 +166,8 @@ struct StoreRemedy {
     const bool knows_ids = folder.inventory->ids.size() == folder.inventory->tables.size();
     if (knows_ids || !folder.has_manifest_of_inventory) remedies.push_back({StoreRemedy::Kind::rebuild_manifest});
   }
-  // Start with an empty store only if the store seems never to have had SST files, and CURRENT or the manifest is
-  // damaged. If both are intact, the store can have failed to open only because SST files are lost. It then did hold
-  // data, and must not be emptied.
+  // Offer to start empty only if the store appears to have no data and its CURRENT file or manifest is damaged. If both
+  // files are intact, RocksDB must have failed because SST files are missing. Starting empty would hide that data loss.
   if (folder.never_held_data() && !problem_of(folder).empty()) remedies.push_back({StoreRemedy::Kind::begin_anew});
   return remedies;
 }

@@ -10,15 +10,15 @@
 namespace whitewater::kv {
 namespace {
 
-// The limit on the lease, auth and quota records that are written at one revision. Each record needs its own sequence
-// number within the revision, from the range [record_sub_lease, record_sub_meta). The limit is checked only before each
-// command, and a command may write lease_list_max records, so that many numbers are held back.
+// The limit on the lease, auth and quota records at one revision. Each record takes a sub revision from the range
+// [record_sub_lease, record_sub_meta). The limit is checked only between commands, so it leaves room for the
+// lease_list_max records that one command may write.
 constexpr std::uint32_t lease_records_max = record_sub_meta - record_sub_lease - lease_list_max - 1;
 static_assert(auth_names_max < lease_list_max, "deleting a role may change every user");
 
-// Adjusts an auth record that a standby has copied from the cluster that it replicates, so that existing tokens stay
-// valid. It keeps the standby's signing key while auth is enabled, and keeps a user's password revision if the password
-// is unchanged.
+// Adjusts an auth record that a standby has copied from its source cluster, so that existing tokens stay valid. It
+// keeps the standby's signing key while auth is enabled, and keeps a user's password revision if the password is
+// unchanged.
 void keep_tokens_valid(AuthRecord& record, const AuthTable& table) {
   auto* settings = std::get_if<AuthSettings>(&record);
   if (settings != nullptr && table.is_enabled()) settings->token_key = table.settings().token_key;
@@ -31,9 +31,8 @@ void keep_tokens_valid(AuthRecord& record, const AuthTable& table) {
 }  // namespace
 
 Execution TableCommands::execute(const Command& command) {
-  // Changes of leases, users, roles and quotas do not advance the revision, but each uses up one of its sub revisions.
-  // After two billion of them without a write to a key, none are left, so advance to a new revision that changes no
-  // key.
+  // Lease, user, role and quota changes do not advance the revision. They are numbered within the current revision
+  // instead. If about two billion such changes have used up those numbers, start a new revision that changes no key.
   if (state_.lease_changes > lease_records_max) state_.advance_revision(state_.current + 1);
   if (const auto* change = std::get_if<ChangeAuth>(&command)) return execute_auth(*change);
   if (const auto* change = std::get_if<ChangeQuota>(&command)) return execute_quota(*change);

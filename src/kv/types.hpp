@@ -167,9 +167,9 @@ struct Lease {
   // The remaining TTL at the last checkpoint. It is 0 if there was no checkpoint since the last renewal, which means
   // that the full TTL remains.
   std::int64_t remaining_seconds = 0;
-  // The log index of the first MarkLeases command for this lease since its last renewal, or 0 if there was none. An
-  // expiry or a TTL checkpoint carries this value and is ignored if it no longer matches, because the lease was then
-  // renewed in between.
+  // Protects a renewed lease from an outdated expiry. Before the leader expires a lease or checkpoints its TTL, a
+  // MarkLeases command stores its own log index here, unless one is set already. A renewal resets the field to 0, which
+  // cancels the expiry or checkpoint.
   std::uint64_t mark = 0;
   bool operator==(const Lease&) const = default;
 };
@@ -183,9 +183,9 @@ struct GrantLease {
   LeaseId id = 0;
   std::int64_t ttl_seconds = 0;
 };
-// The first step with which a leader expires leases or checkpoints their remaining TTL. RevokeLease or CheckpointLeases
-// follows. Two steps are needed because the log may already hold a renewal that the leader has not seen. MarkLeases
-// sets Lease::mark, and a renewal clears it. The second step has an effect only if Lease::mark is unchanged.
+// A command that prepares leases for an expiry or a TTL checkpoint. The leader cannot expire a lease directly, because
+// a renewal may already be in the log but not yet applied. So this command first sets Lease::mark, which any renewal
+// clears. The RevokeLease or CheckpointLeases command that follows is ignored if the mark has changed.
 //
 // Counting renewals would work too, but would require a write to the store at every renewal.
 struct MarkLeases {
@@ -258,9 +258,9 @@ struct ChangeAuth {
   Permission permission{};
 };
 
-// A command that sets whether members refuse plain-text connections from each other (docs/decisions/0014). It
-// deliberately requires no feature level, because raising the level would lock out older Whitewater versions for good.
-// Those versions skip this command, so a cluster can still be downgraded after it has allowed plain text again.
+// A command that sets whether members refuse plain-text connections from each other (docs/decisions/0014). Unlike other
+// new commands, it does not require a higher feature level, because that would rule out downgrades for good. Older
+// Whitewater versions simply ignore it. Allow plain text again before a downgrade.
 struct ClosePeers {
   bool is_closed = true;
 };

@@ -12,8 +12,8 @@ namespace whitewater::kv {
 // Summarizes how much a write command may read, summed over all branches of a transaction.
 struct ReadExtent {
   std::uint64_t reads = 0;
-  // An upper bound on the key-value pairs that the command reads. It leaves out range reads with no limit or a large
-  // one, which set `is_open_ended` instead.
+  // An upper bound on the number of key-value pairs that the command reads. A range read whose limit is large or absent
+  // is not counted here, and sets `is_open_ended` instead.
   std::uint64_t pairs_max = 0;
   // True if some range read has no limit or a large one, so that `pairs_max` is not an upper bound.
   bool is_open_ended = false;

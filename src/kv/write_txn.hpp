@@ -40,12 +40,11 @@ class WriteTxn {
   // Deletes the keys that are attached to the lease. Returns false if the budget ran out first.
   [[nodiscard]] bool delete_some(const LeaseTable::Entry& lease, WorkBudget& budget);
 
-  // Returns whether a change that a standby has received from the cluster that it replicates is consistent with this
-  // store. A deleted key must exist. For a put, applying it here must yield the create revision and version that
-  // `change` carries.
+  // Returns whether a standby can apply `change`, which comes from its source cluster. For a deletion, the key must
+  // exist locally. For a put, the create revision and version must follow from the local state of the key.
   [[nodiscard]] bool follows_from_keys(const Change& change) const;
-  // Applies a change that this cluster, a standby, has received from the cluster that it replicates. The change must
-  // have passed follows_from_keys(). If it attaches the key to a lease, that lease must exist.
+  // Applies a change that this standby has received from its source cluster. The change must have passed
+  // follows_from_keys(). If it attaches the key to a lease, that lease must exist.
   void mirror(const Change& change, WorkBudget& budget);
   // Adds a put or tombstone that was copied from another cluster, and keeps its original `id`, which must be newer than
   // every existing record. Unlike put(), it does not change revision(), so the caller must advance the store's

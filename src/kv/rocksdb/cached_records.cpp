@@ -8,7 +8,7 @@
 namespace whitewater::kv {
 namespace {
 
-// The maximum number of records that are looked up while the cache's lock is held once.
+// The maximum number of records to look up in the cache in one call. Each call holds the cache's lock.
 constexpr std::size_t lookups_max = 64;
 // An average read time of at least this much means that reads go to the disk. A record of 10 kB is read from the page
 // cache in about 20 µs, and from a disk in 100 µs or more.

@@ -1,7 +1,8 @@
-// EvenRateLimiter spaces the writes of flushes and compactions evenly, because a sync of the Raft log has to wait for
-// all data that was sent to the disk before it. Each writer sleeps until its own time slot, so no writer has to wake
-// another. RocksDB's own limiter can lose such a wake-up, which stalls a flush forever (facebook/rocksdb issue 11742).
-// Any thread may call it.
+// EvenRateLimiter spreads the writes of RocksDB's flushes and compactions evenly over time. A burst of writes would
+// delay the next sync of the Raft log on the same disk. The class is thread-safe.
+//
+// Each writer sleeps until its own time slot. In RocksDB's built-in limiter, writers wake each other instead, and a
+// lost wake-up stalls a flush forever (facebook/rocksdb issue 11742).
 #pragma once
 
 #include <rocksdb/rate_limiter.h>

@@ -13,8 +13,8 @@
 namespace whitewater::kv {
 namespace {
 
-// The limit on bytes that have been written but have not reached the disk yet. A sync of the Raft log has to wait for
-// all of them.
+// While the key index is saved to a file, at most this many of its bytes may be waiting to reach the disk. A larger
+// backlog would delay syncs of the Raft log, which shares the disk.
 constexpr std::uint64_t unwritten_bytes_max = 1UL << 20;
 
 }  // namespace

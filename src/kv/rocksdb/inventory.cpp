@@ -17,7 +17,8 @@
 namespace whitewater::kv {
 namespace {
 
-// Returns an inventory of the database's live files, without the ids of the SST files and the manifest's checksum.
+// Returns the numbers of the database's live SST files, and the number and size of its manifest. The other fields of
+// the result stay empty.
 std::optional<StoreInventory> live_files(rocksdb::DB& db) {
   std::vector<std::string> files;
   StoreInventory inventory;

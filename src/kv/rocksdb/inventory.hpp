@@ -42,9 +42,8 @@ class InventoryKeeper {
 
   std::mutex mutex_;
   rocksdb::DB* db_ = nullptr;
-  // The latest list of the store's SST files with their unique ids, and the checksum of RocksDB's manifest. An update
-  // takes ids only from new SST files, and extends the checksum only by newly appended manifest bytes. Recomputing the
-  // older values from disk could record damaged data as correct.
+  // The latest list of the store's SST files with their unique ids, and the checksum of RocksDB's manifest. Both are
+  // updated incrementally. Reading old data from disk again could record later damage as the correct value.
   std::optional<StoreInventory> known_;
   bool is_written_ = false;  // Whether `known_` has been written to the file INVENTORY.
   mutable std::mutex ids_mutex_;

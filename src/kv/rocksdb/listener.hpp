@@ -23,8 +23,8 @@
 
 namespace whitewater::kv {
 
-// FlushTracker notes the applied index about once per this many RocksDB sequence numbers. After a flush that RocksDB
-// starts by itself, the index that is reported as durable can lag by about that many writes.
+// FlushTracker maps RocksDB sequence numbers to Raft log indexes, and this is the usual distance between two samples.
+// Only a sampled index can be reported as flushed, so the report may lag by about this many writes.
 inline constexpr std::uint64_t flush_mark_sequences = 256;
 
 // Tracks which applied index is durable. The store's thread reports which applied index each RocksDB sequence number

@@ -50,9 +50,8 @@ NameList list_names(const OpenIterator& open, rocksdb::ReadOptions options, Reco
     bytes += record_header_bytes + cursor->value().size();
     if (bytes >= bytes_max) return list;
   }
-  // Set `list.upto` to the id up to which `list.names` is complete. If the iterator failed, that is just before the key
-  // at which it failed. This key may be well after the last returned one, because deleted keys are skipped silently. So
-  // ask RocksDB for the iterator's internal position.
+  // Set `list.upto` to the last record id that the scan has covered. If the iterator failed, ask RocksDB where it
+  // stopped. It may have skipped many deleted keys since the last key that it returned.
   std::string stop;
   if (cursor->status().ok()) {
     list.upto = upto;

@@ -102,7 +102,7 @@ void RecordCache::drop_oldest() {
 }
 
 std::size_t RecordCache::size_bytes() const {
-  // The factor 2 allows for half-empty id vectors.
+  // Each segment lists its record ids in a vector. The factor 2 accounts for the unused capacity of those vectors.
   const std::size_t lists_bytes = places_.size() * 2 * sizeof(RecordId);
   return segments_.size() * segment_bytes_ + places_.bucket_count() * (sizeof(Places::value_type) + 1) + lists_bytes;
 }

@@ -1,11 +1,12 @@
 // RecordCache caches the bytes of recently read records. A record never changes, so no cache entry becomes stale.
-// Records are appended to large segments, and the oldest segment is evicted first. A range that is read again is
-// therefore copied from contiguous memory, and no record needs an allocation of its own. CachedRecords owns the cache,
-// and any thread may call it.
+// CachedRecords owns the cache, and any thread may call it.
 //
-// A record can be marked as awaited, which means that it will be read once, when its key is next written. When the
-// oldest segment is evicted and at most half of its bytes are still awaited, its awaited records move to the newest
-// segment. This keeps the current values of frequently written keys cached, in whatever order the writes arrive.
+// Records are appended to large memory segments, and the oldest segment is evicted first. No record needs its own
+// allocation, and records that are read together lie next to each other in memory.
+//
+// When a key is overwritten, a watcher may need its previous value. A record that is cached for this purpose is marked
+// `is_awaited`. Eviction moves marked records to the newest segment, unless they fill more than half of the evicted
+// one.
 #pragma once
 
 #include <atomic>
@@ -37,8 +38,8 @@ class RecordCache {
   [[nodiscard]] bool contains(std::span<const RecordId> ids) const;
   // Prefetches the first bytes of each of these records into the CPU cache, if the record is in this cache.
   void prefetch(std::span<const RecordId> ids) const;
-  // Caches a record, unless it is so large that it would evict many others. Caching a large record would gain little
-  // anyway, because the cache saves only the look-up in RocksDB, which is a small part of the cost of reading it.
+  // Caches a record, unless the record is so large that it would evict many others. If `is_awaited` is set, eviction
+  // tries to spare the record until its first read.
   void add(RecordId id, std::string_view bytes, bool is_awaited = false);
 
   // Sets the size limit. A lower limit takes effect with the next add().

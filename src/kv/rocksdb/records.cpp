@@ -39,8 +39,8 @@ StoreMeta check_everything(rocksdb::DB& db) {
   const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));
   RecordId last;
   const StoreIndexes indexes;
-  // Every large SST file ends with a copy of the store's metadata. If the previous record was such a copy, `table_end`
-  // is its revision. The next record must then start the following revision, or else an SST file is missing.
+  // This detects a missing SST file. Every large SST file ends with a metadata record, and the next file must start at
+  // the next revision. After a metadata record, `table_end` holds the revision at which the file ended.
   std::optional<Revision> table_end;
   for (records->SeekToFirst(); records->Valid(); records->Next()) {
     if (records->key().size() != record_name_bytes) throw Damage("it holds a malformed name");

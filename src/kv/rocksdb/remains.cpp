@@ -99,8 +99,8 @@ class RocksdbRemains final : public Remains {
     if (records->status().ok()) piece.skip_to(end_of_records);
   }
 
-  // Adds more records to `piece` by listing the keys of each SST file separately, which works even if other files are
-  // damaged. One call stops at the next id where an SST file begins, ends or becomes unreadable.
+  // Adds the next records of a damaged store to `piece`. It scans each SST file separately, so that damage in one file
+  // does not hide the others. One call stops at the next file boundary or corrupt block.
   void read_by_tables(PieceBuilder& piece, RecordId upto, std::size_t bytes_max) const {
     const RecordId after = piece.position();
     const RecordId next = name_after(after);
@@ -156,8 +156,9 @@ class RocksdbRemains final : public Remains {
   mutable std::optional<std::vector<LiveTable>> tables_;  // Filled by the first call of read().
 };
 
-// Returns the expected unique id of each SST file. A file that is not in INVENTORY is trusted only if its own
-// properties show that this store wrote it under the same file number. Otherwise it gets an id that matches no file.
+// Returns the unique id that each SST file must have in order to be read. The ids come from the file INVENTORY. An
+// unlisted file keeps its own id if this store wrote it under its current name. Any other file gets a dummy id, so that
+// reading it fails.
 TableIds proven_ids(const StoreFolder& folder, const std::string& directory,
                     const std::vector<rocksdb::LiveFileMetaData>& files) {
   TableIds ids = folder.inventory ? folder.inventory->ids : TableIds();
@@ -170,16 +171,15 @@ TableIds proven_ids(const StoreFolder& folder, const std::string& directory,
   return ids;
 }
 
-// Reads the newest meta record. Its key is the highest key in the database, which the manifest lists. Seeking to the
-// end instead would also have to read the last block of every level.
+// Reads the store's newest metadata record, which has the highest key in the database. That key is taken from the key
+// ranges in `files`. SeekToLast() would instead read a block in every level, and any of those may be corrupt.
 std::optional<StoreMeta> newest_meta(rocksdb::DB& db, const std::vector<rocksdb::LiveFileMetaData>& files) {
   const std::string name = std::ranges::max(files, {}, &rocksdb::LiveFileMetaData::largestkey).largestkey;
   std::string bytes;
   const rocksdb::Status status = db.Get(rocksdb::ReadOptions(), name, &bytes);
   try {
-    // The highest key that the manifest lists may have been deleted. The key of the store's metadata contains the
-    // current revision, and bootstrapping a cluster from a restored store can lower that revision. In that case, search
-    // for the last key that still exists.
+    // `name` is the highest key in any SST file, but it may be a deleted key. That happens if a restore has lowered the
+    // store's revision, because keys sort by revision. Fall back to the last key that still exists.
     if (status.IsNotFound()) return read_meta(db);
   } catch (const std::runtime_error&) {
     return std::nullopt;

@@ -1,10 +1,12 @@
-// These functions open the Remains (kv/remains.hpp) of a RocksDB store, that is, the records that can still be read
-// from it. Any thread may read them, but only one at a time. Reading does not modify the store.
+// These functions read the surviving records of a damaged RocksDB store (see kv/remains.hpp). Any thread may read, but
+// only one at a time. Reading does not modify the store.
 //
-// RocksDB's iterator fails as soon as it touches a corrupt block or SST file in any level, even far ahead of its
-// position. Where that happens, the keys of each file are listed separately. Each key is then looked up in the
-// database, which knows whether another file deletes it. As a result, a corrupt block hides only its own key range. A
-// file that is missing, truncated or from another store hides only that file's key range.
+// RocksDB's iterator merges all SST files, so it fails on damage in any of them, even far ahead of its position. When
+// it fails, this code scans each SST file separately. It then looks up each key in the database, to check that no other
+// file deletes the key.
+//
+// So a corrupt block loses only the keys in that block's range. A file that is missing, truncated or from another store
+// loses only the keys in that file's range.
 #pragma once
 
 #include <cstdint>

@@ -38,9 +38,9 @@ void link_file(const std::string& from, const std::string& to) {
   if (error) fs::copy_file(from, to);
 }
 
-// Finds the SST file that `inventory` lists under the file number `table`, and returns the number in the name that the
-// file has on disk. That is `table` itself, unless SST files have swapped names. Throws Damage if no file can be
-// identified as the listed one.
+// Finds the SST file that `inventory` lists as number `table`, and returns its current file number. The two numbers
+// differ only if the file was renamed, in which case its unique id identifies it. Throws Damage if the file is not
+// found.
 std::uint64_t find_table(std::uint64_t table, const StoreFolder& folder, const StoreInventory& inventory,
                          const std::string& directory) {
   const std::string name = table_name(table);

@@ -19,9 +19,9 @@ namespace whitewater::kv {
 // repair starts from the original files. A repair is unfinished until the first write to the repaired store.
 void take_back_repair(const std::string& directory);
 
-// Repairs the store, and returns a message that describes the damage and the repair. The damaged directory is kept
-// until the first write to the repaired store. So the original files still exist if the server refuses to start because
-// the Raft log does not fit the repaired store.
+// Repairs the store, and returns a message that describes the damage and the repair. The original files are kept until
+// the first write to the repaired store. The repair can therefore be undone if startup finds that the Raft log does not
+// match the result.
 [[nodiscard]] std::string repair(const std::string& directory, std::string cause);
 
 }  // namespace whitewater::kv

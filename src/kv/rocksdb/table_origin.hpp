@@ -29,8 +29,8 @@ struct TableOrigin {
 [[nodiscard]] TableFile table_file(const std::string& directory, const rocksdb::LiveFileMetaData& listed,
                                    const std::map<std::uint64_t, std::string>& ids);
 
-// Opens the store read-only and makes RocksDB compare the id of every SST file with the id in the manifest. Normally
-// RocksDB checks a file only when it first reads it, and by then it has already written to the directory.
+// Opens the store read-only and makes RocksDB compare the id of every SST file with the id in the manifest. A normal
+// open would notice a wrong file only on first use, after RocksDB has already modified the directory.
 [[nodiscard]] rocksdb::Status compare_tables_with_manifest(const RocksdbOptions& options);
 
 }  // namespace whitewater::kv
