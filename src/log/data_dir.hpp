@@ -33,9 +33,9 @@ struct DataDirOptions {
   bool holds_store = false;
 };
 
-// Returns whether overwriting the log's files allocates new disk space. That is the case on a copy-on-write file
-// system, unless the files are exempt from copy-on-write (`chattr +C` on btrfs, which only a snapshot overrides).
-// Throws FatalError(data_directory) if `log_dir` does not exist.
+// Returns whether overwriting the log's files allocates new disk space, as it does on a copy-on-write file system.
+// Returns false if copy-on-write is disabled for the files (`chattr +C` on btrfs). Throws FatalError(data_directory) if
+// `log_dir` does not exist.
 [[nodiscard]] bool needs_space_to_overwrite(const std::string& log_dir);
 
 class DataDir {
@@ -72,8 +72,8 @@ class DataDir {
   // the generation. The node id and the incarnation must be unchanged. Throws FatalError(disk), after which the process
   // must exit.
   void store(MetaRecord record);
-  // Durably raises the stored incarnation (start counter), so that the next start counts on from `incarnation`. This is
-  // needed if other members remember a later start of this member than its disk does.
+  // Durably raises this member's start counter to `incarnation`. This is needed if other members have already seen a
+  // higher value than the one on this disk.
   void raise_incarnation(base::Incarnation incarnation);
   // Stores a new node id and cluster id, which turns a copy of a member's disk into a different member of a different
   // cluster. The log must already carry the new ids.

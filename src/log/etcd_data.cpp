@@ -77,8 +77,8 @@ bool awaits_import(const std::string& data_dir) {
 
 bool has_been_member(const std::string& data_dir) { return last_start_of_member(data_dir).has_value(); }
 
-// A store without a cluster id can only come from a restore or an import: a joining member receives its first snapshot
-// only after it has recorded its cluster id.
+// Returns true if the directory has a store but no cluster id. Only a restore or an import leaves that state, because a
+// joining member records the cluster id before it receives any data.
 bool awaits_founding(const std::string& data_dir) {
   return has_entry(data_dir, "store.current") && !has_been_member(data_dir);
 }
@@ -98,8 +98,8 @@ std::string refusal_of_etcd_data(const std::string& data_dir) {
     }
   }
   if (!of_etcd) return {};
-  // etcd's `member` subdirectory may be a harmless leftover, because earlier Whitewater versions never moved it away.
-  // Ignore it if its data has been imported, or if this member has started since etcd last wrote to it.
+  // Earlier Whitewater versions left etcd's old files in the data directory, so finding such files is not always an
+  // error. Ignore them if they have been imported, or if they are older than this member's last start.
   const bool may_be_left_over = !has_entry(data_dir, without_etcd_name);
   if (may_be_left_over && (was_imported(data_dir) || last_start_of_member(data_dir) > of_etcd)) return {};
   if (!has_own_data(data_dir)) {

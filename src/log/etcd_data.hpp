@@ -14,11 +14,11 @@ inline constexpr const char* etcd_folder_name = "member";
 inline constexpr const char* imported_folder_name = "member.imported";
 // The name of the file that holds the fingerprint that etcd's files had when they were imported.
 inline constexpr const char* imported_name = "imported";
-// The name of a marker file that is created once etcd has been locked out of the data directory. If etcd data is found
-// next to this marker, it was put there later, whatever its timestamps are.
+// The name of a marker file. Whitewater creates it after making sure that etcd cannot start in the data directory. Any
+// etcd data beside the marker must have been copied in afterwards.
 //
-// The marker is normally empty. A start writes text into it if somebody has deleted the file `member`, which is how
-// operators wipe an etcd member (see was_wiped_like_etcd()).
+// The file is normally empty. If it is not, the last start found that an operator had tried to wipe this member (see
+// was_wiped_like_etcd()).
 inline constexpr const char* without_etcd_name = "without_etcd";
 
 [[nodiscard]] bool holds_etcd_data(const std::string& data_dir);
@@ -31,11 +31,11 @@ inline constexpr const char* without_etcd_name = "without_etcd";
 // Returns whether a restore or an import has created a store in the directory, and the member has not bootstrapped its
 // cluster yet.
 [[nodiscard]] bool awaits_founding(const std::string& data_dir);
-// Returns whether somebody has deleted `member` from the data directory, which is the usual way to wipe an etcd member
-// before it rejoins. Whitewater keeps a placeholder file of that name, and recreates it at the next start.
+// Returns whether an operator has deleted `member` from the data directory, which is how etcd members are wiped before
+// they rejoin. Whitewater keeps a placeholder file of that name in order to notice this.
 //
-// The result stays true for one more start. The member may learn only while it runs that it was removed from its
-// cluster, and must then rejoin when it restarts.
+// The next start recreates the placeholder, but the result stays true until the start after that. A removed member may
+// need both starts: one to learn of its removal, and one to rejoin.
 [[nodiscard]] bool was_wiped_like_etcd(const std::string& data_dir);
 // Returns an error message, with advice, if etcd data in this directory prevents a member from starting. Otherwise
 // returns an empty string.

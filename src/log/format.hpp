@@ -111,9 +111,9 @@ struct TruncateRecord {
 // The size of an entry record without its payload.
 inline constexpr std::size_t entry_record_bytes = sizeof(RecordHead) + 32;
 inline constexpr std::size_t small_record_bytes = sizeof(RecordHead) + 16;
-// The number of records at the start of each batch that repeat the log's current state: the hard state, and a
-// truncation at the end of the log that removes nothing. They allow a batch to be interpreted even if the batches
-// before it are lost. Batches written by earlier versions lack them.
+// The number of records at the start of each batch that restate the log's current state. One holds the term and vote.
+// The other is a no-op truncation, which gives the next log index. With them, a batch can be read even if earlier
+// batches are lost. Batches from earlier versions lack them.
 inline constexpr std::uint32_t restating_records = 2;
 inline constexpr std::size_t empty_batch_bytes = sizeof(BatchHeader) + restating_records * small_record_bytes;
 inline constexpr std::size_t batch_bytes_max = (sizeof(BatchHeader) + 4 * small_record_bytes + entry_record_bytes +

@@ -241,24 +241,24 @@ std::size_t LogPlanner::entry_payload_bytes_max() const {
 
 std::uint64_t LogPlanner::available_bytes() const { return available_bytes_with(segments_to_come()); }
 
-// Returns the free space in the segment files that already exist. A follower reports this value to the leader. The
-// leader accepts a proposal only if a majority has more space than the uncommitted entries need. So if only future
-// files have space, return 1 instead of 0, which still lets one proposal through at a time.
+// Returns the free bytes in the existing segment files, which a follower reports to the leader. If those files are full
+// but more can be created, it returns 1. A report of 0 would stop all proposals, while 1 lets the leader send them one
+// at a time.
 std::uint64_t LogPlanner::certain_bytes() const {
   return std::max<std::uint64_t>(available_bytes_with(0), available_bytes() > 0 ? 1 : 0);
 }
 
 // Returns a conservative estimate of the log's free space, assuming that `new_segments` files are added. A batch cannot
-// span segments, so the end of each segment may stay unused. The estimate allows ordinary_batch_bytes_max per segment
-// for that, but at most half a segment. An even larger batch may have to wait for another segment.
+// span segments, so the end of each segment may be wasted. The estimate subtracts ordinary_batch_bytes_max from each
+// segment, but at most half of its size.
 std::uint64_t LogPlanner::available_bytes_with(std::uint32_t new_segments) const {
   const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
   const std::uint64_t packing = usable - std::min<std::uint64_t>(ordinary_batch_bytes_max, usable / 2);
   const std::uint64_t reserve = limits_.reserve_segments;
   const std::uint64_t whole = free_.size() + (roll_ ? 1U : 0U) + new_segments;
   std::uint64_t bytes = whole > reserve ? (whole - reserve) * packing : 0;
-  // Proposals must leave `reserve` segments free for elections and configuration changes. The rest of the current
-  // segment is available to proposals only if that many other segments are free.
+  // `reserve` empty segments are kept for elections and configuration changes. Count the free space in the current
+  // segment only if that reserve is complete.
   if (whole >= reserve && !live_.empty() && !roll_) bytes += tail_room_bytes();
   const std::uint64_t queued = queued_bytes_ == 0 ? 0 : queued_bytes_ + queued_bytes_ / 8 + block_bytes;
   return bytes > queued ? bytes - queued : 0;
@@ -270,9 +270,8 @@ std::uint64_t LogPlanner::reserve_bytes() const {
   constexpr std::uint64_t upkeep_blocks_min = 12;
   if (stalled_) return 0;
   const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
-  // A log that is full for proposals normally still has one reserved segment. Count that segment, or the rest of the
-  // current segment if no other is available. Do not add the two, because an entry that does not fit into the current
-  // segment leaves the rest of it unused.
+  // The reserve is one empty segment, or the rest of the current segment if no empty one is available. The two are not
+  // added up, because a large entry may skip the rest of the current segment.
   std::uint64_t bytes = usable;
   if (free_.empty() && !roll_ && segments_to_come() == 0) bytes = live_.empty() ? 0 : tail_room_bytes();
   const std::uint64_t kept = std::max<std::uint64_t>(usable / 8, upkeep_blocks_min * block_bytes);
@@ -291,8 +290,8 @@ std::uint32_t LogPlanner::segments_to_come() const {
 }
 
 std::uint32_t LogPlanner::tail_room_bytes() const {
-  // The segment's last block is reserved for a batch without entries. Every batch header records the oldest segment
-  // that is still needed. So even a full log can write the batch that allows older segment files to be reused.
+  // Keep the segment's last block free for an empty batch. Old segment files can be reused only after a batch header
+  // has recorded that they are obsolete. Even a full log must be able to write that header.
   const std::uint32_t end = limits_.segment_bytes - block_bytes;
   return tail_offset_ < end ? end - tail_offset_ : 0;
 }

@@ -61,13 +61,12 @@ class LogPlanner {
              std::uint32_t slots, BufferPool& pool);
 
   void on_append(LogAppend append);
-  // Allows the log to discard the entries up to `upto`, which are applied, durable in the store and no longer needed.
+  // Allows the log to discard all entries up to `upto`. The caller guarantees that the store has applied them durably.
   // `upto` is clamped to last_index().
   void on_release(Index upto);
   void on_write_done(std::uint64_t op_id);
-  // Writes an empty batch that records that the last non-empty batch is durable, so that recovery does not mistake
-  // later damage to that batch for a torn write. Does nothing if this is already recorded, if anything is queued or in
-  // flight, or if the log would be full afterwards.
+  // Writes an empty batch whose header confirms that all earlier batches are durable. Recovery can then tell damage to
+  // the last entries from a torn write. Does nothing if the log is busy, nearly full or already sealed.
   void seal();
   // Marks a segment file as damaged, so that it is recreated as soon as none of its entries are needed. If the log is
   // writing to this file, it switches to another one. Returns false if the file was already marked.
@@ -84,14 +83,15 @@ class LogPlanner {
   // space, so an append may wait for one instead of being rejected. A failure to create a file resets the number to
   // zero.
   void on_room_to_grow(std::uint32_t segments) { room_to_grow_ = segments; }
-  // Lowers the number of segment files that the volume has room for, after something else has used disk space. A higher
-  // number is ignored, so that it cannot override an earlier failure to create a file.
+  // Reports that the volume has room for at most `segments` more segment files. Unlike on_room_to_grow(), it can only
+  // lower the planner's estimate. So the estimate stays at zero after creating a file has failed.
   void on_room_left(std::uint32_t segments) { room_to_grow_ = std::min(room_to_grow_, segments); }
   // Allows the log to grow by `segments` segments beyond its size budget. Zero revokes the allowance and lets the log
   // shrink.
   void allow_overflow(std::uint32_t segments);
-  // Drops the segment files beyond the size budget, if all of them are free and no remaining segment header includes
-  // them in its slot_count. If it returns true, the caller must delete those files before it creates another one.
+  // Stops using the segment files that exceed the log's size budget. Returns false if any of them is in use, or is
+  // still counted in a segment header's `slot_count`. After a result of true, the caller must delete those files before
+  // creating any new one.
   [[nodiscard]] bool maybe_shrink();
   // Sets the cluster id that is written into all later segment headers.
   void on_cluster(ClusterId cluster) { identity_.cluster = cluster; }
@@ -181,7 +181,8 @@ class LogPlanner {
     std::uint32_t slot_count;  // The number of segment files that the new segment's header records.
   };
   struct WaitingToken {
-    // Once the batch with this sequence number is durable, the append that `token` identifies is reported as durable.
+    // The sequence number of the batch that completes an append. When this batch is durable, the planner reports the
+    // append's `token` as durable.
     std::uint64_t sequence;
     std::uint64_t token;
   };
@@ -254,8 +255,8 @@ class LogPlanner {
   // The sequence number of the last batch in which this process wrote appended data. Batches that only update the log's
   // own bookkeeping do not count.
   std::uint64_t news_sequence_ = 0;
-  // Each batch header and segment header records up to which batch the log was durable (`durable_upto`). This is the
-  // highest such batch sequence number written so far.
+  // The sequence number of the newest batch whose durability is confirmed by a later header (in its `durable_upto`
+  // field).
   std::uint64_t vouched_sequence_ = 0;
   // The sequence number of the last batch that contains a truncation or a reset.
   std::uint64_t superseding_sequence_ = 0;
@@ -278,9 +279,8 @@ class LogPlanner {
   // has more files than that.
   std::uint32_t budget_slots_ = 0;
   std::uint32_t overflow_slots_ = 0;
-  // Each segment header records how many segment files exist, so that a restart can detect lost files. This set holds
-  // the files whose header may record more than `budget_slots_`. The log must not delete its surplus files until the
-  // set is empty, or the next start would report them as lost.
+  // The segment files whose header may show a file count above `budget_slots_`. Startup compares that count with the
+  // directory to detect lost files. So the log must not shrink back to its budget until this set is empty.
   std::set<Slot> counting_overflow_;
   bool growing_ = false;
   bool growth_refused_ = false;

@@ -56,18 +56,17 @@ bool LogPlanner::is_damage_unannounced() const {
 bool LogPlanner::must_leave_segment() const {
   if (roll_) return false;
   const bool has_marker_block = tail_offset_ + block_bytes <= limits_.segment_bytes;
-  // Leave the segment if it is damaged. Also leave it if an empty batch is needed and no longer fits. That batch
-  // records which old segment files can be reused. The batch of the next append would record this too, but a full log
-  // gets no appends.
+  // Switch to a new segment if the current one is damaged. Also switch if there is no room for the empty batch that
+  // marks old segment files as reusable. Waiting for the next append would not help, because a full log accepts none.
   return is_tail_damaged() || (!has_marker_block && wants_marker());
 }
 
 // Returns the index up to which entries must be discarded before `segment` can be freed. Normally this is the highest
-// index ever written to the segment, even if that entry was truncated later.
+// index ever written to the segment.
 //
-// An idle log may never reach that index again, which would block the replacement of a damaged segment file. So while
-// any file is damaged, truncated entries do not count. This applies only once the truncation is durable, because a
-// crash could otherwise bring those entries back.
+// After a truncation, that index can lie beyond the end of the log. An idle log could then never free the segment, nor
+// replace a damaged file. So while any file is damaged, truncated entries are ignored. The truncation must be durable
+// first, or a crash could bring them back.
 Index LogPlanner::needed_upto(const LiveSegment& segment) const {
   if (damaged_.empty() || superseding_sequence_ > durable_sequence_) return segment.max_index;
   const auto& refs = index_.refs();

@@ -26,8 +26,8 @@ void LogPlanner::pump() {
     const Plan plan = plan_batch();
     if (plan.is_blocked_by_space) {
       if (leave_segment()) break;
-      // No segment file is free. An obsolete file can be reused only after a durable batch header tells recovery to
-      // ignore it, so write an empty batch for that purpose. The segment's last block is reserved for it.
+      // No segment file is free. Write an empty batch whose header marks the obsolete files as reusable. Appends always
+      // leave the segment's last block free for this batch.
       const bool has_marker_block = tail_offset_ + block_bytes <= limits_.segment_bytes;
       if (wants_marker() && has_marker_block && in_flight_.empty()) {
         write_batch(Plan{});
@@ -48,9 +48,8 @@ void LogPlanner::seal() {
   if (tail_room_bytes() > 0) {
     write_batch(Plan{});
   } else if (free_.size() > limits_.reserve_segments) {
-    // A later header must record that the last batch is durable, so that recovery can tell damage to that batch from a
-    // torn write. An empty batch no longer fits into this segment. Start the next segment instead, because a segment
-    // header records the same fact.
+    // The segment has no room for an empty batch, so start the next segment. Like a batch header, the new segment
+    // header confirms to recovery that all earlier batches are durable.
     const bool has_started = start_roll();
     WW_ASSERT(has_started);
     maybe_grow();
@@ -86,9 +85,9 @@ bool LogPlanner::may_write_now() const {
   return queued_bytes_ + empty_batch_bytes >= limits_.group_bytes_max;
 }
 
-// Returns whether to write an empty batch just to record that some segments are no longer needed. That is worthwhile if
-// free files are running out, or if one of those segments is damaged and has to be recreated. Otherwise the next batch
-// with entries records it.
+// Returns whether the log should write an empty batch now. Obsolete segment files become reusable only after a batch
+// header has recorded them as obsolete. That normally waits for the next append. It is urgent if free files are running
+// out, or if an obsolete file is damaged.
 bool LogPlanner::wants_marker() const {
   return announced_first_live_ < first_live_ && (free_.size() < limits_.free_segments_min || is_damage_unannounced());
 }
@@ -212,9 +211,8 @@ void LogPlanner::place_entries(const BatchHeader& header) {
   index_.add({first, last, header.sequence, segment.sequence, segment.slot, header.offset_bytes, header.length_bytes});
 }
 
-// Moves the log to a new segment, or returns false if no file is free. If the current segment still has room, it first
-// gets a closing marker (a special empty batch). So if recovery finds a segment with room and no closing marker, it
-// knows that the log ends there, even if another file is lost.
+// Moves the log to a new segment, or returns false if no file is free. If the old segment is not full, it first gets an
+// empty batch that marks it as closed. Recovery thus knows that a segment has no successor unless it is full or closed.
 bool LogPlanner::leave_segment() {
   if (free_.empty()) return false;
   if (tail_room_bytes() > 0) write_batch(Plan{.closes_segment = true});
@@ -250,9 +248,8 @@ bool LogPlanner::start_roll() {
   header.vote = placed_hard_state_.vote.value;
   header.segment_bytes = limits_.segment_bytes;
   header.prev_crc = chain_;
-  // Startup compares this count with the segment files that exist, to detect lost ones. Normally all files count. The
-  // files beyond the size budget are left out when they can be deleted, which requires that they are unused and that
-  // another file is free for the next segment.
+  // Record the number of segment files, so that startup can detect lost ones. If the files beyond the size budget are
+  // ready to be deleted, leave them out.
   header.slot_count = is_overflow_unused() && free_slots_in_budget() > 0 ? budget_slots_ : slots_;
   if (header.slot_count > budget_slots_ && slot < budget_slots_) counting_overflow_.insert(slot);
 

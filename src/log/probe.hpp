@@ -24,8 +24,8 @@ struct ProbeResult {
   int error = 0;  // The errno of a failed write, or 0 if none failed.
 };
 
-// Measures write latency by writing `content` back, one block at a time, to where it was read from: the segment file
-// `slot`, starting at `offset_bytes`. `block` is the buffer used for each write.
+// Measures write latency by overwriting part of the segment file `slot`, one block at a time, starting at
+// `offset_bytes`. `content` must be what the file already holds there. `block` is the buffer for each write.
 [[nodiscard]] ProbeResult probe_writes(LogExecutor& executor, int completion_fd, const Buffer& block, Slot slot,
                                        std::uint32_t offset_bytes, std::string_view content);
 

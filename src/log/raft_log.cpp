@@ -135,8 +135,8 @@ void RaftLog::maybe_shrink() {
 // for terms, votes and no-op entries.
 void RaftLog::watch_volume() {
   const VolumeSpace volume = volume_space(files_.dir());
-  // The log refuses entries once the free space is below 4/16 of the volume's reserve. Tell the leader that there is no
-  // room a little earlier, at 5/16, so that the entries in flight still fit.
+  // `reserve_bytes` is the disk space that should always stay free. The log refuses entries when less than 4/16 of that
+  // amount is left. Report no room to the leader already at 5/16, so that entries in flight still fit.
   volume_room_bytes_ = volume.free_bytes - std::min(volume.free_bytes, volume.reserve_bytes / 16 * 5);
   const bool is_short = volume.is_for_upkeep_only();
   if (std::exchange(is_volume_short_, is_short) == is_short) return;

@@ -47,7 +47,8 @@ struct LogOptions {
   Incarnation incarnation;  // The start counter of this process, taken from the identity record.
   // Whether the member is known to have a log. If so, an empty log counts as damage instead of a first start.
   bool must_exist = false;
-  // RaftLog::open() returns the recovered entries from this index on in memory, up to `keep_bytes_max`.
+  // The index of the first recovered entry that RaftLog::open() should load into memory. `keep_bytes_max` limits how
+  // much is loaded.
   Index keep_from;
   // The size limit for the recovered entries that are returned in memory. The newest entries are kept.
   std::size_t keep_bytes_max = 64U << 20;
@@ -166,8 +167,8 @@ class RaftLog {
   // Returns whether the log lacks room for `bytes` more of payload. Check this before proposing, and before accepting
   // entries from a leader.
   [[nodiscard]] bool is_full(std::size_t bytes = 0) const { return is_volume_short_ || planner_.is_full(bytes); }
-  // Returns the free log space that this member reports to the leader. The leader may have more entries in flight when
-  // the reported space runs out. The log keeps a reserve for those, whose size reserve_bytes() returns.
+  // Returns the free log space that this member reports to the leader. The value excludes a reserve (see
+  // reserve_bytes()). The reserve holds entries that are already in flight when the reported space runs out.
   [[nodiscard]] std::uint64_t room_bytes() const { return std::min(volume_room_bytes_, planner_.certain_bytes()); }
   [[nodiscard]] std::uint64_t reserve_bytes() const { return is_volume_short_ ? 0 : planner_.reserve_bytes(); }
   [[nodiscard]] const LogPlanner& planner() const { return planner_; }

@@ -34,11 +34,11 @@ void RaftLog::on_damage(Slot slot, const std::string& sentence, std::optional<By
   run_planner();
 }
 
-// Marks the segment file `slot` as damaged. It also marks every other segment file that has been deleted, because files
-// are seldom deleted one at a time.
+// Marks the segment file `slot` as damaged. Files are seldom deleted one at a time, so it also looks for missing
+// segment files and marks those.
 //
-// The unused files are marked first. Marking the file that the log is writing to makes the log switch to an unused
-// file, which must not be a deleted one.
+// Unused files are marked before the active one. Otherwise the log could switch from the damaged active file to a
+// missing file.
 void RaftLog::note_damage(Slot slot, const SegmentDamage& damage) {
   WW_ASSERT(slot < files_.slot_count());
   if (!planner_.is_damaged(slot)) {

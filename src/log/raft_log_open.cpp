@@ -236,9 +236,9 @@ void RaftLog::choose_strategy(const LogOptions& options, const RecoveredLog& log
   const auto uring = stats_.probe_uring_p50;
   const auto thread = stats_.probe_thread_p50;
   stats_.reason = "probe: uring " + describe_median(uring) + ", thread " + describe_median(thread);
-  // Always start with io_uring, because members that start together distort each other's latency measurements. If
-  // writer threads seemed faster, pass no baseline latency to StrategyFsm. It then uses its lowest threshold for trying
-  // threads during normal operation.
+  // Start with io_uring even if the startup measurement favoured writer threads. That measurement is unreliable when
+  // several members start at once. In that case pass a baseline of zero, which makes StrategyFsm quicker to try threads
+  // later.
   const bool is_doubtful = uring.count() == 0 || (thread.count() != 0 && is_clearly_faster(thread, uring));
   strategy_fsm_.on_start(is_doubtful ? base::Duration(0) : uring);
 }

@@ -390,9 +390,8 @@ void Recovery::drop_kept_from(Index from) {
   }
 }
 
-// Checks whether the log really ends where the scan stopped, or whether the next batch was lost to damage. Each batch
-// header and segment header records up to which batch the log was durable when the header was written. If any header
-// shows that the next batch was durable, acknowledged data is lost, and recovery fails.
+// Checks whether the log really ends where the scan stopped. It searches the remaining data for a header whose
+// `durable_upto` covers the next batch. Such a header proves that an acknowledged batch was lost, so recovery fails.
 bool Recovery::look_for_proof() {
   if (!look_in(log_.live.back().slot, log_.tail_offset_bytes)) return false;
   for (Slot slot = 0; slot < image_.slot_count(); ++slot) {
@@ -432,8 +431,8 @@ bool Recovery::look_in(Slot slot, std::uint32_t from) {
     if (check == HeaderCheck::blank) continue;
     const bool is_here = check == HeaderCheck::valid && header.offset_bytes == offset;
     if (!is_here) {
-      // An invalid block at the end of the log is the first block of a torn batch. If the batch's header is readable,
-      // its full length is counted below instead.
+      // An invalid block right after the last batch is the start of a torn write. Its length is unknown without a
+      // header, so add just one block to `torn_bytes`.
       if (is_tail && offset == log_.tail_offset_bytes) log_.torn_bytes += block_bytes;
       continue;
     }

@@ -70,8 +70,8 @@ struct RecoveredLog {
   std::uint32_t chain = 0;
   std::uint64_t next_segment_sequence = 1;
   Incarnation next_incarnation{1};  // An incarnation greater than that of any process that ever wrote to this log.
-  // Whether the writer may have switched to a new segment after the last recovered batch. If so, a missing segment file
-  // could have held later entries, and the log cannot be assumed to end here.
+  // Whether the last recovered segment is full or closed, so that another segment could follow it. If so, a missing
+  // segment file may have held later entries.
   bool may_end_segment = true;
 
   // The following fields are statistics that are logged for the operator.

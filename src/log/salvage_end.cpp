@@ -1,16 +1,17 @@
 // This file determines the last entry, term and vote of a damaged log.
 //
-// The log is a chain of batches. Each batch header and segment header records up to which batch the log was durable
-// when the header was written. The code says that the header "vouches for" those batches. A "run" is the time from one
-// start of the member to the next.
+// The log is a chain of numbered batches. Every header holds the number of the last batch that was durable when the
+// header was written. The header is said to "vouch for" that batch and all earlier ones. A "run" is the lifetime of one
+// server process.
 //
 // The steps are:
-// 1. Start at the newest batch that was vouched for in its own run. No restart can have discarded that batch.
-// 2. Follow the intact batches after it, as recovery would, up to a torn or damaged one.
-// 3. If a later batch was vouched for, or the term and vote are still unknown, skip the damage and repeat step 2.
+// 1. Find the newest batch that was written and vouched for by the same process. No restart can have discarded it.
+// 2. Follow the intact batches after it, up to a torn or damaged one.
+// 3. Stop there if no header vouches for a later batch, and the term and vote are known. Otherwise skip the damage and
+//    repeat step 2.
 // 4. Accept the result only if no unreadable block could hide a later batch.
 //
-// Step 3 resumes only at data of the newest run. Older data after a gap may have been discarded at a restart.
+// Step 3 resumes only at data from the newest run. Older data after a gap may have been discarded at a restart.
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -37,9 +38,9 @@ class EndProof {
 
   std::optional<ProvenEnd> run() {
     const std::uint64_t vouched = seen_.runs.rbegin()->second.vouched_max;
-    // Headers record up to which batch the log was durable, and that number never decreases across restarts. If the
-    // highest number comes from before the member's last restart, the newest headers are missing. The end of the log
-    // then cannot be determined.
+    // `vouched` is the last durable batch according to the headers of the newest process. An earlier process cannot
+    // have got further than that. If one appears to have, the newest headers are lost and the end of the log is
+    // unknown.
     const auto is_ahead = [vouched](const auto& run) { return run.second.vouched_max > vouched; };
     if (std::any_of(seen_.runs.begin(), seen_.runs.end(), is_ahead)) return std::nullopt;
 
@@ -79,9 +80,9 @@ class EndProof {
                                 [sequence](const SeenBatch& batch) { return batch.point.sequence < sequence; });
   }
 
-  // Returns whether a later restart discarded this batch from the log. Every header that a restarted process writes
-  // reports all recovered batches as durable. So if such a header does not report this batch as durable, the restart
-  // did not recover it.
+  // Returns whether a restart discarded this batch from the log. After a restart, every new header has a `durable_upto`
+  // that covers all recovered batches. So the batch was discarded if a later process wrote a `durable_upto` below the
+  // batch's number.
   [[nodiscard]] bool was_dropped(const SeenBatch& batch) const {
     return std::any_of(seen_.runs.upper_bound(batch.incarnation), seen_.runs.end(),
                        [&](const auto& run) { return run.second.vouched_min < batch.point.sequence; });
@@ -155,8 +156,8 @@ class EndProof {
   }
 
   // Returns whether an unreadable block could hide batches at or after `next`, where the log appears to end. `has_tail`
-  // means that some data was found after `next`. That data may be a torn write, or may have been acknowledged. Any
-  // later header could prove the acknowledgement, so all later blocks must then be readable.
+  // means that part of a later batch was found. Every block after `next` must then be readable, because any of them
+  // could hold a header that marks that batch as durable.
   [[nodiscard]] bool may_hide_more(const NextPlace& next, bool has_tail) const {
     const auto is_own = [&](const SeenSlot& slot) { return slot.header_sequence == next.segment_sequence; };
     const bool is_slot_known = std::any_of(seen_.slots.begin(), seen_.slots.end(), is_own);

@@ -42,9 +42,8 @@ class Surveyor {
 
   LogImage& image_;
   Survey seen_;
-  // The elements of `seen_.pieces` (ranges of log entries) whose `prev_term` is not known yet, because the preceding
-  // entry is in an earlier batch. Each pair holds the element's index and identifies the previous batch. run() fills in
-  // the terms after all batches have been read.
+  // Lists the entry ranges in `seen_.pieces` that still lack their `prev_term`. Each pair is an index into
+  // `seen_.pieces`, and the batch in which run() will look up that term.
   std::vector<std::pair<std::size_t, ChainPoint>> unlinked_;
 };
 
@@ -75,9 +74,9 @@ bool Surveyor::read_headers() {
   return !found.empty();
 }
 
-// Derives the log id from batch checksums if no segment header is readable, which can easily happen to a young log with
-// only one header. Only the first two batches of a segment are used, because any other block could be part of a
-// client's value.
+// Derives the log id from batch checksums, for a log that has no readable segment header. It trusts only the first two
+// batches of a segment, whose positions are known. A search of other blocks could hit a client's value that imitates a
+// batch header.
 bool Surveyor::guess_log_id() {
   for (Slot slot = 0; slot < image_.slot_count(); ++slot) {
     const auto block = image_.read(slot, block_bytes, block_bytes);

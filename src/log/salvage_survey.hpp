@@ -53,8 +53,8 @@ struct SeenSlot {
   std::vector<ByteRange> unreadable;  // The file's unreadable byte ranges, in ascending order.
 };
 
-// Each batch header and segment header records up to which batch the log was durable. This is the lowest and the
-// highest such batch number that was written between two restarts of the member.
+// The lowest and highest `durable_upto` in the log headers that one server process wrote. That header field holds the
+// number of the last durable batch.
 struct SeenRun {
   std::uint64_t vouched_min = 0;
   std::uint64_t vouched_max = 0;
@@ -64,9 +64,9 @@ struct Survey {
   std::uint64_t log_id = 0;
   // False if some intact data belongs to another log, has a newer format, or is inconsistent.
   bool is_understood = true;
-  // The intact segment headers. The key identifies the last batch that was written to the log before the segment began.
+  // The intact segment headers, indexed by the position in the log at which their segment starts.
   std::multimap<ChainPoint, SegmentHeader> headers;
-  // Every batch in the segment files whose header is intact, without duplicates, sorted by sequence number and
+  // All batches that were found with an intact batch header. They are deduplicated, and sorted by sequence number and
   // checksum.
   std::vector<SeenBatch> batches;
   // The range of batch numbers that the log's headers report as durable, for each start of the member. The key is the
@@ -79,8 +79,8 @@ struct Survey {
   // Returns the header of the newest segment that directly follows the batch identified by `point`, or nullptr if there
   // is none.
   [[nodiscard]] const SegmentHeader* header_at(ChainPoint point) const;
-  // Returns the index and term of the entry that was last in the log when the batch `point` had been written. Returns
-  // nullopt if damaged or missing batches leave that unknown.
+  // Returns the index and term of the log's last entry as of the batch `point`. Returns nullopt if damaged or missing
+  // batches leave that unknown.
   [[nodiscard]] std::optional<TermRun> last_at(ChainPoint point) const;
 };
 

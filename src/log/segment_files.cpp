@@ -92,8 +92,8 @@ void remove_segments(const std::string& dir, Slot first, Slot end, const std::fu
   const auto open_segment = [&](Slot slot) {
     return UniqueFd(::open(in_dir(dir, segment_name(slot)).c_str(), open_flags(false)));
   };
-  // Erase the header of every file in [first, end) before deleting any of them. A header records how many segment files
-  // exist. If one survived a crash, recovery would report the files that are already deleted as lost.
+  // Erase the headers of all these files before deleting any file. Each header records how many segment files exist.
+  // After a crash, a leftover header would make recovery report the deleted files as lost.
   const std::string zeros(block_bytes, '\0');
   for (Slot slot = first; slot < end; ++slot) {
     const UniqueFd file = open_segment(slot);

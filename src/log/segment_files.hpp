@@ -67,10 +67,11 @@ struct FileFlaw {
 
 class SegmentFiles final : public LogImage {
  public:
-  // Opens the existing segment files without changing them. `segment_bytes` is used only if no file determines the
-  // size. Every file is synced, so that no decision is based on data that a power failure could still undo. Reading a
-  // missing file or a truncated part later returns an error, and a missing directory yields no slots. Throws FatalError
-  // with the code data_directory or disk.
+  // Opens the existing segment files without changing them, and syncs each one so that recovery sees only durable data.
+  // `segment_bytes` is used only if no file determines the size.
+  //
+  // Missing or short files are tolerated here, and make read() fail later. A missing directory counts as empty. Other
+  // failures throw FatalError with the code data_directory or disk.
   [[nodiscard]] static SegmentFiles open(const std::string& dir, std::uint32_t segment_bytes, bool direct_io);
   // Like open(), but opens the files read-only and ignores failed syncs. salvage() needs this for a damaged log.
   [[nodiscard]] static SegmentFiles open_damaged(const std::string& dir, bool direct_io);

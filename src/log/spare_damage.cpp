@@ -41,10 +41,9 @@ std::optional<SegmentHeader> header_of(LogImage& image, Slot slot) {
   return header;
 }
 
-// Returns the sequence number of the oldest segment that is still needed, which is the highest `first_live` in any
-// header on disk. A segment header has only the value from the start of its segment, so the batch headers of the last
-// two segments are read too. The second to last matters because the log continues there if recovery has abandoned the
-// newest segment.
+// Returns the sequence number of the oldest segment that is still needed, which is the highest `first_live` on disk.
+// Batch headers can be more recent than segment headers, so the batches of the two newest segments are read too. Either
+// of those two can hold the end of the log.
 std::uint64_t announced_first_live(LogImage& image) {
   std::map<std::uint64_t, SegmentHeader> headers;
   for (Slot slot = 0; slot < image.slot_count(); ++slot) {
@@ -67,9 +66,9 @@ std::uint64_t announced_first_live(LogImage& image) {
   return first_live;
 }
 
-// Returns whether the damaged segment file `slot` is certain to have held nothing that the recovered log needs.
-// Recovery has succeeded without the file, so the file did not hold the start or the middle of the log. It could still
-// have held the last segment. That is ruled out if the recovered log ends in a segment that is neither full nor closed.
+// Returns true if the recovered log provably needs nothing from the damaged segment file `slot`. Recovery has succeeded
+// without this file, so the only risk is that it held the newest entries. This function rules that out, using the
+// file's header if readable, or else `log.may_end_segment`.
 bool is_spare(LogImage& image, Slot slot, const RecoveredLog& log) {
   if (const auto header = header_of(image, slot)) {
     if (log.is_fresh || header->log_id != log.log_id) return false;

@@ -14,7 +14,7 @@ namespace whitewater::log {
 struct SpareRecovery {
   RecoveryResult result;
   std::vector<Slot> damaged;  // If recovery succeeded, the damaged files that the caller must recreate.
-  // The first error that recovery reported for a damaged file that the caller had not listed in `lost`.
+  // The error from the first failed attempt at recovery, if there was one. It describes the damage for the operator.
   std::optional<RecoveryRefusal> first_refusal;
 };
 

@@ -19,17 +19,18 @@ namespace whitewater::log {
 
 // io_uring counts as degraded if its median write latency exceeds the startup probe's median by this factor.
 inline constexpr std::int64_t degraded_factor = 3;
-// The minimum time over which write latency is measured before the log switches between io_uring and blocking threads.
-// A briefly busy disk must not cause a switch, for example when members that start together fill their logs on it.
+// The minimum time for which write latency is measured before the log switches between io_uring and writer threads. A
+// brief spike of disk load must not cause a switch.
 inline constexpr base::Duration degraded_window = base::seconds(1);
 inline constexpr std::size_t degraded_samples_min = 5;
 // The maximum number of samples in one measurement window. Further samples are ignored.
 inline constexpr std::size_t degraded_samples_max = 256;
-// When io_uring is slow, the log tries writer threads and measures their latency. Large writes and overlapping writes
-// give no usable measurement. The log returns to io_uring once such writes outnumber the measured ones by this many.
+// Limits the log's trial of writer threads as an alternative to io_uring. Only small, isolated writes count as latency
+// samples. If other writes outnumber the samples by this many, the trial is inconclusive and the log returns to
+// io_uring.
 inline constexpr std::size_t trial_other_writes_max = 64;
-// While io_uring's median write latency is below this, the log never tries blocking threads instead, however fast the
-// disk was at startup.
+// A median write latency below this value never counts as slow. The log then stays with io_uring, even if writes were
+// much faster at startup.
 inline constexpr base::Duration degraded_latency_min = base::microseconds(300);
 
 [[nodiscard]] base::Duration median(std::vector<base::Duration> samples);
@@ -59,9 +60,11 @@ class StrategyFsm {
   [[nodiscard]] base::Duration thread_p50() const { return thread_p50_; }
 
  private:
-  // The log is `watching` io_uring's write latency until that becomes slow, and then measures blocking threads
-  // (`trying_threads`). If they are faster, it measures io_uring once more (`checking_uring`) before it settles on
-  // threads, because the load that slowed io_uring may have ended.
+  // The steps in choosing between io_uring and writer threads:
+  // - `watching`: the log uses io_uring and monitors its latency.
+  // - `trying_threads`: io_uring has become slow, so the log measures threads.
+  // - `checking_uring`: threads were faster. The log measures io_uring again, in case the load has simply passed.
+  // - `settled`: the choice is final.
   enum class State : std::uint8_t { settled, watching, trying_threads, checking_uring };
   [[nodiscard]] std::optional<Strategy> on_window(base::Duration p50);
   void watch_again();

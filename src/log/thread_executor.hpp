@@ -46,8 +46,8 @@ class ThreadExecutor final : public LogExecutor {
   struct OwnFiles {
     // A writer thread's own descriptors, keyed by the log's descriptor for the same file.
     std::map<int, UniqueFd> by_fd;
-    // How many times a segment file had been recreated when this thread opened its descriptors. If the number has
-    // changed since, they may refer to old files and must be reopened.
+    // The value of ThreadExecutor::replacements_ when the descriptors in `by_fd` were opened. If that counter has
+    // changed, a segment file was replaced, and the descriptors must be reopened.
     std::uint64_t replacements = 0;
   };
   void write_loop();

@@ -21,15 +21,15 @@ std::string file_in(const std::string& data_dir, std::uint32_t number) {
   return folder_in(data_dir) + "/" + std::to_string(number);
 }
 
-// Returns the disk space that is preallocated so that the member can start once on a full volume: 8 MiB, or less on a
-// small volume.
+// Returns the size of each preallocated file: 8 MiB, or less on a small volume. On a full volume, deleting one such
+// file frees enough space for the member to start.
 std::uint64_t bytes_of_a_start(const VolumeSpace& volume) { return volume.reserve_bytes / 8; }
 
-// Creates the `reserve` directory, whose files are deleted to free space on a full volume. On btrfs it is a subvolume,
-// which snapshots exclude, because a snapshot would keep the deleted files' space in use.
+// Creates the `reserve` directory, whose files are deleted to free space on a full volume. On btrfs the directory is
+// created as a subvolume. That keeps the files out of snapshots, which would hold on to their space.
 //
-// An empty `reserve` directory is removed first. In a data directory restored from a btrfs snapshot, it is a
-// placeholder in which no file can be created.
+// An existing empty directory is removed first. Restoring a btrfs snapshot leaves such a directory in place of the
+// subvolume, and no file can be created in it.
 void make_folder(const std::string& data_dir) {
   const std::string folder = folder_in(data_dir);
   (void)::rmdir(folder.c_str());

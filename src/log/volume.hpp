@@ -1,6 +1,6 @@
-// These functions report how much space a directory's volume has and how much of it must stay free. They also manage a
-// few preallocated files, which a member deletes to make room when it starts on a full volume. They query the kernel,
-// keep no state, and may be called from any thread.
+// The functions in this file report a volume's free space and how much of it must stay free. They also preallocate a
+// few files that a member can delete in order to start on a full volume. All functions are stateless and may be called
+// from any thread.
 #pragma once
 
 #include <algorithm>
@@ -33,10 +33,9 @@ struct VolumeSpace {
 // an error message, and has no full stop.
 [[nodiscard]] std::string next_step(int error, const std::string& path);
 
-// How many times a member can start on a full volume. To start and serve reads, a member must write a little: its start
-// counter, RocksDB's list of files, its term and its vote. So it keeps this many preallocated files in the data
-// directory's `reserve` subdirectory. Each start that finds the volume full deletes one file, and a start with enough
-// space recreates the files. Versions without this feature ignore the subdirectory.
+// The number of files that a member preallocates so that it can start on a full volume. Even a start that only serves
+// reads has to write a little. Each start on a full volume deletes one file to make room, and a start with enough space
+// recreates them. The files are in the data directory's `reserve` subdirectory, which older versions ignore.
 inline constexpr std::uint32_t reserved_starts = 4;
 
 struct ReleasedSpace {
