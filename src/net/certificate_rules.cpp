@@ -63,9 +63,9 @@ bool is_usable_as(X509* certificate, CertificateUse use) {
 bool forgive_as_etcd(X509_STORE_CTX* check, CertificateUse use) {
   const int fault = X509_STORE_CTX_get_error(check);
   X509* certificate = X509_STORE_CTX_get_current_cert(check);
-  // Go checks only the extended key usage, and ignores the key usage and the Netscape certificate type, so a purpose
-  // error is accepted if the extended key usage fits. A non-CA certificate that acts as an issuer causes a different
-  // error, which is not cleared.
+  // OpenSSL derives a certificate's purpose from several extensions, while etcd checks only the extended key usage. So
+  // ignore a purpose error if the extended key usage fits. This does not let a non-CA certificate act as an issuer,
+  // because OpenSSL reports that with another error code.
   const bool is_forgiven = fault == X509_V_ERR_INVALID_PURPOSE
                                ? certificate != nullptr && is_usable_as(certificate, use)
                                : fault == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT && is_issued_by_namesake(check, use);

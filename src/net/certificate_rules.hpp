@@ -17,7 +17,8 @@ enum class CertificateUse : std::uint8_t { server, client };
 // Call this from OpenSSL's verify callback when it reports an error. If etcd would accept the certificate despite that error, this
 // function clears the error and returns true.
 [[nodiscard]] bool forgive_as_etcd(X509_STORE_CTX* check, CertificateUse use);
-// Returns a message if the certificate has an RSA key that is too short for us although etcd accepts it, and otherwise an empty string.
+// Returns an error message if the certificate has an RSA key of less than 2048 bits. Otherwise it returns an empty
+// string.
 [[nodiscard]] std::string weakness_of(const X509* certificate);
 
 }  // namespace whitewater::net

@@ -1,6 +1,6 @@
-// These timeouts define how long a member waits for a client whose network has failed. A client with an idle watch
-// sends nothing, so it would never learn that its connection was dropped during an outage. No timeout may therefore be
-// shorter than etcd's (docs/api.md#time-outs).
+// These timeouts define how long a member waits for an unreachable client. None of them may be shorter than etcd's
+// (docs/api.md#time-outs). If the member drops a connection during a network outage, the client is not notified. A
+// client that only watches sends nothing, so it could wait for events forever.
 #pragma once
 
 #include "base/time.hpp"

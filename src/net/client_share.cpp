@@ -74,8 +74,8 @@ bool ClientShare::admits(const Connection& connection, Use use, std::size_t more
   if (total_bytes > bound / 16 * 15) return false;
   const Group& group = connection.group->second;
   if (group.bytes + more_bytes <= bound / 8) return true;
-  // Do not count watches against the memory limit that applies per address or certificate. Many clients may share an
-  // address, and the watches that one of them leaks must not lock the others out.
+  // This client exceeds its 1/8 of the memory budget. Check again without its watches. Programs behind one address
+  // count as one client, and a watch leak in one of them must not lock out the others.
   const std::size_t of_watches = group.bytes_by_use[static_cast<std::size_t>(Use::watches)];
   const bool has_few_watches = use != Use::watches || connection.watch_bytes + more_bytes <= few_watches_bytes;
   return has_few_watches && group.bytes + more_bytes <= bound / 8 + of_watches && total_bytes <= bound / 32 * 29;

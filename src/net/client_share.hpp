@@ -1,25 +1,25 @@
-// ClientShare is the memory budget for all client connections, streams and watches. It accounts for the memory per
-// client, under one limit that changes with the free memory of the MemoryPool. A client can keep connections and
-// watches for as long as it likes, so one greedy client could lock all others out. As the budget fills, only clients
-// that use little may therefore still grow.
+// ClientShare limits the total memory of all client connections, streams and watches. The limit changes with the free
+// memory of the MemoryPool. Clients can hold memory indefinitely, so one greedy client could lock out the rest. To
+// prevent that, the last part of the budget is kept for clients that use little.
 //
 // Each connection, request or stream reserves its memory through a ClientShare::Part. Any thread may use the class, but
-// only one thread at a time may use a given Part. Only creating the first Part of a connection and destroying the last
-// one take a lock.
+// only one thread at a time may use a given Part. A lock is taken only to create a connection's first Part and to
+// destroy its last.
 //
-// A small connection is one that holds at most 1/64 of the budget. A client is all connections with the same
-// certificate or, if they have none, the same address. Who may grow depends on how full the budget is:
-// - Up to 3/4, every connection may grow.
-// - Up to 7/8, only small connections may grow.
-// - Up to 29/32, the client must also hold at most 1/8 of the budget. Its watches do not count toward that 1/8,
-//   unless a connection that already has many watches asks for more.
-// - Up to 15/16, the client must hold at most 1/8 of the budget including its watches.
+// Connections count as one client if they have the same certificate, or no certificate and the same address. The rules
+// for reserving more memory tighten as the budget fills:
+// - Up to 3/4 full, every reservation succeeds.
+// - Above 3/4, a connection may hold at most 1/64 of the budget.
+// - Above 7/8, a client may also hold at most 1/8 of the budget. Its watches do not count, unless it adds more to a
+//   connection that already has many.
+// - Above 29/32, the client's watches always count.
+// - Above 15/16, only unary requests get memory.
 //
-// Unary requests may use the entire budget, up to 1/64 per connection. One unary request per connection is always
+// Unary requests may fill the entire budget, up to 1/64 per connection. One unary request per connection is always
 // accepted.
 //
-// From 13/16 on, a client with many connections also loses its idle ones, and a client with many streams gets no new
-// ones (service::ClientMeter).
+// Above 13/16, a client with many connections also loses its idle ones. A client with many streams gets no new ones
+// (service::ClientMeter).
 #pragma once
 
 #include <array>
@@ -74,7 +74,8 @@ class ClientShare {
     // Moves the reserved bytes to the category `use`. Returns false if they exceed that category's limit, but moves
     // them in either case.
     [[nodiscard]] bool change_use(Use use);
-    // Returns true if dismiss_overdraft() has selected this part's connection to be closed, to free memory.
+    // Returns true if the connection that owns this memory reservation must be closed to free memory (see
+    // dismiss_overdraft()).
     [[nodiscard]] bool is_dismissed() const;
     // Returns true if the client has many connections. A client is identified by its certificate, or by its address if
     // it has no certificate.
@@ -90,8 +91,8 @@ class ClientShare {
   [[nodiscard]] std::size_t held_bytes() const { return account_.held_bytes; }
   // Returns the current memory limit for all clients together. It changes with the free memory of the pool.
   [[nodiscard]] std::size_t bytes_max() const { return account_.bytes_max(); }
-  // Returns true if more than two thirds of the memory budget for clients is in use. Clients that already hold much
-  // memory get no more, or soon will not.
+  // Returns true if clients use more than two thirds of their memory budget. The budget is then close to refusing its
+  // largest users.
   [[nodiscard]] bool is_crowded() const { return !is_below(held_bytes(), 2, 3); }
   // Returns true if there is enough free memory for connections to use larger buffers than they need, and to stay open
   // while idle.
@@ -99,9 +100,9 @@ class ClientShare {
   // Returns the total memory of the small connections, which are those that hold at most 1/64 of the budget each. It
   // iterates over all connections.
   [[nodiscard]] std::size_t modest_bytes() const;
-  // Marks the largest client connections to be closed until the remaining ones fit into the available memory, and
-  // returns how many are marked. This is needed because clients may use memory that the store's key index does not need
-  // yet. When the index grows, they must give that memory back.
+  // Selects client connections to close if clients hold more memory than is available. That happens when the store's
+  // key index grows and needs memory that clients had borrowed. The largest connections are selected first. Returns the
+  // number of selected connections.
   std::size_t dismiss_overdraft(base::Instant now);
   // Returns true if the clients' memory budget is so full that even a client that holds no memory yet may be refused a
   // connection.

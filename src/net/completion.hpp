@@ -1,7 +1,8 @@
-// Completion is a type-erased completion handler for an asynchronous operation. It lets sockets and timers start their
-// operations in net/backend, the only code that is compiled once for each Asio backend. It keeps the handler's
-// cancellation slot but drops its executor, because a handler always runs on the thread of its socket or timer. That
-// makes it cheaper than any_completion_handler.
+// Completion is a type-erased completion handler for an asynchronous operation. Type erasure keeps the socket and timer
+// code in net/backend, so only that folder is compiled for both io_uring and epoll.
+//
+// A Completion is cheaper than asio::any_completion_handler, because it stores the handler's cancellation slot but not
+// its executor. A handler always runs on the thread of its socket or timer.
 #pragma once
 
 #include <boost/asio/associated_cancellation_slot.hpp>

@@ -10,12 +10,12 @@ namespace {
 // produces more.
 constexpr std::size_t batch_messages_max = 64;
 constexpr base::Duration gathering_time_max = base::milliseconds(1);
-// A batch is flushed after this many event loop iterations without a new message. With io_uring, one iteration may only
-// submit operations and the next may only collect their completions, so new requests appear in the third.
+// Pending messages are sent to the other thread once this many event loop iterations have added no new one. A shorter
+// wait would split batches, because io_uring can take two iterations to deliver the next request.
 constexpr std::size_t quiet_turns_max = 3;
 constexpr std::size_t line_bytes = 64;
-// How many bytes the receiving thread prefetches of the object that a message points to (`Message::subject`). This is
-// about the size of one request's state.
+// The number of bytes to prefetch at each message's `subject` pointer before the message is handled. It is about the
+// size of one request's state.
 constexpr std::size_t subject_bytes = 1024;
 
 }  // namespace

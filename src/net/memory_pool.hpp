@@ -48,9 +48,8 @@ class MemoryPool {
     // Returns how much memory this budget may hold now. The limit falls when other budgets borrow from the shared pool,
     // so it can be lower than `held_bytes`.
     [[nodiscard]] std::size_t bytes_max() const { return terms_.limit(pool_ != nullptr ? pool_->left_for(this) : 0); }
-    // Returns how many bytes this memory budget must give back. A budget may borrow spare memory beyond its guaranteed
-    // size, and the total amount of spare memory can shrink later. The result is the borrowed memory minus that total,
-    // or zero.
+    // Returns how many bytes this budget must give back to the shared memory pool. The result is zero unless the pool
+    // has shrunk below what this budget has already borrowed.
     [[nodiscard]] std::size_t overdraft_bytes() const {
       return pool_ != nullptr ? beyond(borrowed_bytes(), pool_->bytes_) : 0;
     }

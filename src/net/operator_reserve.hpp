@@ -1,12 +1,14 @@
-// OperatorReserve admits a few HTTP/2 connections beyond the client limits, so that an operator can still make recovery
-// calls (such as Compact or Defragment) on a member that accepts no more clients. A gRPC client sends no call before
-// the server has accepted its connection, so etcdctl at first looks like any other client. The server therefore accepts
-// a connection provisionally, and closes it if it makes any other call or stays idle.
+// OperatorReserve provides a few extra HTTP/2 connection slots beyond the client limit. They let an operator make
+// recovery calls, such as Compact or Defragment, on a member that accepts no more clients.
 //
-// Ordinary clients must not keep these extra slots occupied. Remote clients are therefore rate-limited by address. That
-// cannot work for local clients, because the operator and kube-apiserver share an address. Instead, whenever the server
-// closes a provisional local connection, it refuses the next local one. That is usually the same client's reconnect,
-// and the refusal makes the client back off.
+// The server cannot recognize an operator before the first call. So any client may get an extra slot, but loses it on
+// making an ordinary call or staying idle.
+//
+// Two rules keep ordinary clients from occupying the slots by reconnecting:
+// - Remote clients are rate-limited by address.
+// - Local clients all share one address, so a rate limit would also hit the operator. Instead, closing a local
+//   connection makes the server refuse the next local one. The refusal usually hits the same client and makes it back
+//   off.
 //
 // The class does no I/O, and the caller passes in the time. Any thread may use it. Each admitted connection holds a
 // Place, which only one thread at a time may use.
@@ -47,9 +49,8 @@ class OperatorReserve {
     Place(const Place&) = delete;
     Place& operator=(const Place&) = delete;
 
-    // Returns true if the gRPC method `path` is an operator's recovery call, such as Compact. Only those are allowed on
-    // this connection, because it was admitted beyond the client limit. If it returns false, the caller must reject the
-    // call and close the connection.
+    // Returns whether this connection may call the gRPC method `path`. The connection exceeds the client limit, so it
+    // may only make recovery calls such as Compact. On false, the caller must reject the call and close the connection.
     [[nodiscard]] bool admits(std::string_view path, base::Instant now);
     // Returns true if the connection, which has had no call since `idle_since`, has been idle for too long and must be
     // closed.
@@ -77,14 +78,14 @@ class OperatorReserve {
   std::mutex mutex_;
   std::size_t places_ = 0;
   std::size_t remote_places_ = 0;
-  // How many new connections from this machine to refuse before `local_refusals_end_`. It grows by one whenever a local
-  // connection is closed for idling or making an ordinary call in an operator's slot. Refusing that client's reconnect
-  // makes it back off.
+  // The number of new local connections to refuse before `local_refusals_end_`. A local client that misuses a slot
+  // reserved for operators is disconnected, which adds one to this count. Its immediate reconnect is then refused, so
+  // it backs off.
   std::size_t local_refusals_ = 0;
   base::Instant local_refusals_end_;
-  // Rate-limits the connections of remote clients, with one timestamp for each hash of an address. Each admitted
-  // connection moves the timestamp `trial_interval` into the future. A connection is refused if that would put it more
-  // than `trials_max` intervals ahead of now.
+  // A leaky-bucket rate limiter for remote connections, indexed by a hash of the client's address. Each element is the
+  // time at which its bucket will be empty. An address gets `trials_max` connections at once, and then one per
+  // `trial_interval`.
   std::array<base::Instant, 4096> paid_until_{};
 };
 

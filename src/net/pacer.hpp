@@ -15,8 +15,8 @@ class Pacer {
  public:
   explicit Pacer(Executor executor);
 
-  // A Signal works like an Event, except that wait() always suspends, and a notified coroutine does not resume at once.
-  // It joins the queue of its Pacer, which runs queued coroutines for only a limited time in each event loop iteration.
+  // A Signal works like an Event, but wait() always suspends and notify() only queues the waiting coroutine. The Pacer
+  // resumes queued coroutines for a limited time in each event loop iteration.
   class Signal : public base::FairQueue::Item {
    public:
     // `pacer` must outlive the signal.

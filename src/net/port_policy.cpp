@@ -53,7 +53,7 @@ Admission admit(const PortPolicy& policy, const Arrival& arrival) {
     return arrival.handshake == Handshake::none ? Admission::needs_tls : Admission::wrong_port;
   }
   if (arrival.protocol == Protocol::peer) {
-    // Peers without TLS are admitted here. Whether they are allowed can change at run time, so PeerGate checks that
+    // Do not check here whether peers must use TLS. That setting can change at run time, and PeerGate enforces it
     // later.
     return policy.serves_peers && arrival.handshake != Handshake::of_client ? Admission::peer : Admission::wrong_port;
   }

@@ -91,8 +91,8 @@ std::string_view next_step(UringCause cause) {
     case UringCause::burst:
       return "run this member on a node with a newer kernel";
     case UringCause::memlock:
-      // The advice points to the container runtime because the pod cannot raise this limit. A capability has no effect
-      // since the process is not root, and pods have no resource limit for locked memory.
+      // The advice points to the container runtime, because a pod cannot raise RLIMIT_MEMLOCK itself. Kubernetes has no
+      // setting for it, and granting CAP_IPC_LOCK does not help a non-root process.
       return "raise the limit on locked memory (ulimit -l), which all processes of one user on a machine share. "
              "Kubernetes has no field for it: set LimitMEMLOCK=infinity for the node's container runtime "
              "(containerd.service) and start the pod again. Docker: --ulimit memlock=-1";

@@ -22,7 +22,7 @@ enum class UringCause {
   kernel,
   // The kernel has io_uring, but lacks an operation that Asio needs.
   opcode,
-  // io_uring works, but fails operations while many complete at once. This affects Linux before 5.13.
+  // The kernel is older than Linux 5.13. Its io_uring rejects new operations whenever the completion queue is full.
   burst,
   // The ring does not fit within RLIMIT_MEMLOCK, which all processes of a user share.
   memlock,

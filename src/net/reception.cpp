@@ -204,9 +204,9 @@ Awaitable<void> Reception::receive(Stream stream, std::optional<Head> known, Por
   std::optional<Head> head = co_await open(&stream, std::move(known), policy);
   if (!head) co_return;
   if (!stream.is_encrypted()) stream.note_origin(false, policy.api == ClientApi::grpc);
-  // The remote end started a kind of TLS that this port does not offer. serve_client() answers with an unencrypted HTTP
-  // error, even on a port that requires TLS. From that error a dialling member learns that this member has no TLS
-  // credentials yet.
+  // The remote end sent a TLS ClientHello, but this port offers no TLS to that kind of caller (client or member).
+  // serve_client() replies with a plain-text HTTP error. A dialling member takes that reply to mean that this member
+  // has no TLS credentials yet.
   if (head->protocol == Protocol::tls) co_return co_await serve_client(std::move(stream), std::move(*head));
   const Arrival arrival = arrival_of(stream, *head);
   const Admission admission = admit(policy, arrival);

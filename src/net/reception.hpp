@@ -1,7 +1,8 @@
-// Reception detects the protocol of an accepted connection from its first bytes and performs the TLS handshake. If the
-// PortPolicy of the listen address admits the connection, Reception passes it to the protocol's handler; it parses no
-// protocol itself. Clients can use up only their own connection limit, so members can always connect. The Listener and
-// each network thread have one Reception each.
+// Reception routes each accepted connection to the handler for its protocol. It detects the protocol from the first
+// bytes, performs any TLS handshake, and applies the port's PortPolicy.
+//
+// The connection limit for clients does not apply to members, so clients cannot lock members out. The Listener and each
+// network thread have their own Reception.
 #pragma once
 
 #include <cstddef>
@@ -50,8 +51,8 @@ struct ListenerOptions {
   // Returns the current TLS context for clients, and is called for each new connection. If the function is empty, a
   // client that starts TLS gets a response that says this port has no TLS.
   std::function<SharedContext()> tls;
-  // Returns the current TLS context for members, and is called for each new connection. It is empty if members have no
-  // TLS.
+  // Returns the current TLS context for members, and is called for each new connection. Leave this callback unset if
+  // members do not use TLS.
   std::function<SharedContext()> member_tls;
   std::function<Page(std::string_view method, std::string_view target)> page_of;
   // The maximum number of connections whose protocol is not known yet. Above this limit the oldest of them is closed,

@@ -1,7 +1,7 @@
-// Revocations checks certificates against certificate revocation lists (CRLs). A CRL revokes exactly the certificates
-// that it lists by issuer and serial number. Its dates, its scope and the key usage of its signer are ignored.
-// OpenSSL's own check is not used, because it rejects every certificate if one of those is wrong. The class reads no
-// files, and any thread may use it.
+// Revocations checks certificates against certificate revocation lists (CRLs), matching only the issuer and serial
+// number. It ignores a CRL's dates and scope, and the key usage of its signer. OpenSSL's stricter check is not used,
+// because a flaw such as an expired CRL would make it reject every certificate. The class reads no files, and any
+// thread may use it.
 #pragma once
 
 #include <string>

@@ -63,7 +63,7 @@ Awaitable<base::Result<T>> with_timeout(Awaitable<base::Result<T>> task, base::D
     if (!is_cancelled(failure.code())) throw;
     result = failure.code();
   }
-  // A cancelled task may return the cancellation error instead of throwing it, so both cases are handled from here on.
+  // If the task was cancelled, `result` now holds the cancellation error, whether the task threw it or returned it.
   if (result.has_value() || !is_cancelled(result.error())) co_return result;
   if (state.cancelled() != asio::cancellation_type::none) throw_cancelled();
   if (time.has_passed()) co_return base::Errc::timed_out;

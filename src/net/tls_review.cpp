@@ -43,9 +43,8 @@ std::size_t TlsReview::step(const SharedContext& in_force) {
       if (open.on_withdrawn) open.on_withdrawn();
     }
   }
-  // Each TLS context has a list of its open connections. Forget a context that a certificate reload has replaced only
-  // when that list is empty and nobody else holds the context. Another holder may be in a handshake, and would add a
-  // connection to the list later.
+  // `earlier_` holds the TLS contexts from before a certificate reload. Drop those that have no connections and no
+  // other owner. Another owner could be a handshake that is about to add a connection.
   std::erase_if(earlier_, [](const SharedContext& one) { return one.use_count() == 1 && connections_of(one).empty(); });
   return found;
 }

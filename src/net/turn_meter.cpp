@@ -11,9 +11,8 @@ namespace {
 
 constexpr base::Duration meter_interval = base::milliseconds(10);
 constexpr base::Duration idle_interval = base::milliseconds(100);
-// TurnMeter normally sleeps between two readings of the thread's CPU clock. Several long event loop iterations could
-// run during one sleep, and would look like a single one. So once it measures at least this much CPU time, it reads the
-// clock again after the very next iteration.
+// If the thread has used this much CPU time since the last sample, TurnMeter samples again after the next event loop
+// iteration. Sleeping as usual would merge several long iterations into one sample.
 constexpr base::Duration busy_time_min = base::milliseconds(1);
 
 }  // namespace
@@ -43,9 +42,9 @@ Awaitable<void> TurnMeter::run() {
     turn = thread_cpu_time() - before;
     const base::Instant ended = now();
     if (turn >= busy_time_min && 2 * turn >= ended - began) busy_at = ended;
-    // `turn` is the CPU time used since the last measurement. An idle thread is measured rarely, so `turn` may add up
-    // many short event loop iterations. A really long iteration would also have made this timer fire late, so for an
-    // idle thread `turn` counts only as far as the timer's `delay` confirms it.
+    // Estimate the longest event loop iteration from `turn`, the CPU time since the last sample. An idle thread is
+    // sampled rarely, so `turn` may be the sum of many short iterations. One long iteration would also have delayed the
+    // timer, so cap the estimate using `delay`.
     const base::Duration delay = std::max(ended - began - pause, base::Duration(0));
     longest_ = std::max(longest_, is_idle ? std::min(turn, meter_interval + delay) : turn);
   }

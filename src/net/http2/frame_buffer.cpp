@@ -39,8 +39,8 @@ nghttp2_mem FrameBuffer::allocator() {
   return {this, allocate, free, allocate_zeroed, reallocate};
 }
 
-// Remembers nghttp2's first large allocation as its frame buffer. The entire block counts as used, because malloc may
-// return pages that are already resident.
+// Assumes that nghttp2's first large allocation is its buffer for outgoing frames. malloc may return pages that are
+// already resident, so `used_bytes_` starts at the full size.
 void FrameBuffer::on_allocated(void* block, std::size_t size) {
   if (size < frame_buffer_bytes_min || block_ != nullptr || block == nullptr) return;
   block_ = static_cast<std::uint8_t*>(block);

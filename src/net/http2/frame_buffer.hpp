@@ -31,8 +31,8 @@ class FrameBuffer {
 
   std::uint8_t* block_ = nullptr;
   std::size_t block_bytes_ = 0;
-  // True once nghttp2 has returned an outgoing frame that lies inside `block_`. Until then, `block_` could be some
-  // other allocation of nghttp2, so its pages must not be discarded.
+  // True once an outgoing frame has been seen inside `block_`. That proves that `block_` really is nghttp2's send
+  // buffer. Its pages must not be discarded without this proof.
   bool is_confirmed_ = false;
   // The length of the part of `block_` that frames have used since the last release().
   std::size_t used_bytes_ = 0;

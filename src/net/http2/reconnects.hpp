@@ -21,9 +21,8 @@ class Reconnects {
  public:
   struct Wait;
 
-  // Records that this member is disconnecting a client at `address` to move it to other members. If the client
-  // reconnects at once, this member delays the HTTP/2 handshake of the new connection. The client cannot use the
-  // connection meanwhile, so it sends its requests elsewhere.
+  // Records that this member is disconnecting the client at `address` so that the client moves to another member. gRPC
+  // clients reconnect at once, so on_connection() will hold back the next connection from this address.
   void expect(const std::string& address, base::Instant now);
   // Call this for each new connection. Returns null if the connection should be served immediately. Returns a Wait if
   // this member has just disconnected the client to move it to other members. The caller must then delay the HTTP/2
@@ -31,9 +30,8 @@ class Reconnects {
   [[nodiscard]] std::shared_ptr<const Wait> on_connection(const std::string& address, base::Instant now);
   // Returns true if a connection that arrived at the time `since` must still be kept waiting.
   [[nodiscard]] bool lasts(const Wait& wait, base::Instant since, base::Instant now) const;
-  // Ends all handshake delays, with which this member keeps the clients that it has disconnected from coming back. Call
-  // it when this member is healthy again, or when another member has failed and the clients may have nowhere else to
-  // go.
+  // Stops holding back the reconnects of clients that this member has disconnected. Call it when this member is healthy
+  // again. Also call it when another member fails, because the clients may have nowhere else to go.
   void end_all(base::Instant now);
 
  private:

@@ -176,8 +176,8 @@ void Http2Stream::end(std::span<const Http2Field> trailers) {
 }
 
 void Http2Stream::cancel_handler() {
-  // A callback-based handler (`task_`) is cancelled by destroying it, which also finishes this stream. continue_task()
-  // defers that to a later event loop iteration, so that the caller can keep using the stream.
+  // To cancel `task_`, pass it to an empty coroutine that destroys it in a later event loop iteration. Destroying the
+  // task now would free this stream while the caller is still using it.
   if (task_) return continue_task({});
   if (handler_ != nullptr) handler_->emit(asio::cancellation_type::terminal);
 }

@@ -24,10 +24,11 @@ Refused refuse(RefusalReason reason, const LocalIdentity& self, std::string text
                       .text = std::move(text)}};
 }
 
-// Refuses a dialler that has this member's own id. Either the member dialled its own address, or one of the two
-// processes runs on a copy of the other's disk. If only one of them participates in the cluster yet, the result
-// identifies the other one as the copy. If both participate, the other members decide, because they know which process
-// has replaced the other.
+// Refuses a dialler that has this member's own id. Either this process has dialled itself, or two processes run on
+// copies of one disk.
+//
+// If one process is active in the cluster and one is still starting, the result marks the starting process as the copy.
+// If both are active, the rest of the cluster decides between them.
 Refused refuse_own_id(const Hello& hello, const LocalIdentity& self) {
   if (run_of(hello) == self.run || (hello.run.is_zero() && hello.incarnation == self.incarnation)) {
     return refuse(RefusalReason::self_connection, self, "this is the dialling member itself");

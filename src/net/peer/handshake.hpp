@@ -28,8 +28,8 @@ namespace whitewater::net {
 // require are listed in base/features.hpp and rpc/kinds.hpp.
 inline constexpr std::uint16_t protocol_version_min = 1;
 inline constexpr std::uint16_t protocol_version_max = 15;
-// From this protocol version on, heartbeats report which entries each member has acknowledged. A handshake can also be
-// refused because another process has the same member id (RefusalReason::undecided and RefusalReason::copied).
+// This protocol version adds two things. Heartbeats report which entries each member has acknowledged, and handshakes
+// can report a duplicate member id (RefusalReason::undecided and RefusalReason::copied).
 inline constexpr std::uint16_t protocol_version_testimony = 2;
 // From this protocol version on, members can use TLS between each other.
 inline constexpr std::uint16_t protocol_version_tls = 3;
@@ -67,8 +67,8 @@ enum class Channel : std::uint8_t {
 // trusts this information only if it arrives over TLS.
 struct Closure {
   bool is_closed = false;
-  // The Raft log index as of which `is_closed` (whether members must use TLS between each other) is known to be
-  // current. It is zero if the member that sends this handshake does not know the setting.
+  // The Raft log index at which the sender read `is_closed`, the setting that requires TLS between members. It is zero
+  // if the sender does not know the setting.
   base::Index as_of{};
   bool operator==(const Closure&) const = default;
 };
@@ -229,8 +229,8 @@ struct Refused {
   PeerInfo dialler = {};
 };
 using AcceptDecision = std::variant<Accepted, Refused>;
-// A function that returns when data last arrived from the given process ("run") of a member, on a connection that is
-// still open. It returns nullopt if there is no such connection.
+// A callback that looks up the time of the last data received from the process `run` of `member`. Its result is nullopt
+// if that process has no open connection.
 using LastHeard = std::function<std::optional<base::Instant>(base::NodeId member, base::RunId run)>;
 struct KnownRuns {
   base::Instant now;
@@ -248,7 +248,8 @@ struct KnownRuns {
 // about the cluster.
 [[nodiscard]] Refused refuse_plain_text(const Frame& first);
 
-// The outcome of a handshake for the dialler: the acceptor's identity if it was accepted, or else the refusal.
+// The result of a handshake for the side that dialled: a description of the peer on success, or else the peer's
+// refusal.
 using DialDecision = std::variant<PeerInfo, Refusal>;
 [[nodiscard]] base::Result<DialDecision> decide_reply(const Frame& frame, const Hello& sent);
 

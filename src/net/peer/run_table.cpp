@@ -40,8 +40,8 @@ RunVerdict RunTable::judge_known(Runs& runs, base::Instant now, const RunClaim& 
                                  std::optional<base::Instant> heard) {
   if (claim.run == runs.current) return RunVerdict::accepted;
   if (claim.run == runs.previous && now < runs.previous_until) {
-    // The member's original process has reconnected within `run_return_time`, so it gets its member id back. The
-    // process that took the id in the meantime must run on a copy of the disk, and is refused when it dials again.
+    // The member's previous process was not dead after all, since it has reconnected in time. Accept it again. The
+    // process that replaced it was evidently started from a copy of its disk, and will be refused from now on.
     runs.current = std::exchange(runs.previous, {});
     runs.takes_part = true;
     runs.earlier = std::max(runs.earlier, std::exchange(runs.incarnation, {}));
@@ -73,11 +73,10 @@ RunVerdict RunTable::judge_known(Runs& runs, base::Instant now, const RunClaim& 
 }
 
 void RunTable::take_over(Runs& runs, base::Instant now, base::RunId run) {
-  // Record the replaced process in `previous` only if it participated in the cluster. There are two reasons:
-  // - A recorded process is told to exit if it redials after `run_return_time`. Two processes that start together
-  //   with the same member id could thus make each other exit.
-  // - Only the process in `previous` can get its member id back. A process that keeps restarting on a copied disk
-  //   must not push the real member out of that field.
+  // A new process is taking over the member's id. Remember the old process in `previous`, which allows it to return for
+  // a short time and bans it afterwards. Skip this if the old process never finished starting, for two reasons:
+  // - Two processes that start together could get each other banned.
+  // - A crash-looping process on a copied disk would overwrite `previous`, so the real member could not return.
   if (runs.takes_part) {
     if (!runs.previous.is_zero()) runs.past.push_back(runs.previous);
     if (runs.past.size() > past_runs_max) runs.past.erase(runs.past.begin());

@@ -33,24 +33,24 @@ struct RunClaim {
   base::NodeId member;
   base::RunId run;
   base::Incarnation incarnation;
-  // True if the dialling process has finished its start-up checks and participates in the cluster. Only such a process
-  // can get its member id back by reconnecting, after a second process has connected with the same id.
+  // True if the dialling process has finished its start-up checks and participates in the cluster.
   bool takes_part = true;
 };
 
 enum class RunVerdict : std::uint8_t {
   accepted,    // The dialling process is accepted, and from now on represents the member whose id it claims.
   superseded,  // A later process has taken over the dialling process's member id, so the dialling process must exit.
-  // Another process is connected with the same member id, and may be dead. The dialling process must retry until that
-  // is known, which takes a few seconds.
+  // The member id is in use by another process, which may have crashed without closing its connection. The dialler
+  // should retry, because finding out takes a few seconds.
   undecided,
   copied,  // A live process has the same member id, so the dialling process runs on a copy of that member's disk.
 };
 
 class RunTable {
  public:
-  // Decides whether the process `claim.run` may connect as `claim.member`. `heard` is when data last arrived from the
-  // process that has represented that member so far, or nullopt if that process has no open connection.
+  // Decides whether the process `claim.run` may connect as `claim.member`. A different process may already be connected
+  // with that member id. If so, `heard` is the time at which data last arrived from that process. Otherwise it is
+  // nullopt.
   [[nodiscard]] RunVerdict judge(base::Instant now, const RunClaim& claim, std::optional<base::Instant> heard);
   // Returns the id of the process that is currently accepted as `member`, or zero if none is known.
   [[nodiscard]] base::RunId current(base::NodeId member) const;
@@ -63,10 +63,9 @@ class RunTable {
  private:
   struct Runs {
     base::RunId current;
-    // True if the member's most recently accepted process (`current`) has finished starting and participates in the
-    // cluster.
+    // True if the peer process `current` has finished starting and participates in the cluster.
     bool takes_part = false;
-    // The start count (incarnation) that the member's most recently accepted process has reported.
+    // The start counter that the peer process `current` reported in its handshake.
     base::Incarnation incarnation;
     // The highest start count (incarnation) that any earlier process of the member has reported.
     base::Incarnation earlier;
@@ -77,21 +76,19 @@ class RunTable {
     std::vector<base::RunId> past;
     base::RunId challenger;
     base::Instant challenged_at;
-    // The latest time at which data is known to have arrived from the member's accepted process (`current`).
+    // The time at which data last arrived from the peer process `current`.
     base::Instant heard;
-    // When `heard` last advanced, that is, when new data from the member's accepted process was last noticed. It is
-    // measured with time(), which skips long pauses of the local process.
+    // The time at which judge() last noticed new data from the peer process `current`. It is measured with time(), so
+    // pauses of the local process do not count.
     base::Instant heard_at;
-    // When a second process (`challenger`) claims the member's id, the accepted process must show that it is still
-    // alive. This is the arrival time of the first data that was noticed from the accepted process after that claim.
+    // Two processes can claim one member id: the connected one (`current`) and a newcomer (`challenger`). This is the
+    // time at which `current` first showed a sign of life after the newcomer appeared.
     std::optional<base::Instant> heard_again;
     std::uint64_t order = 0;
   };
-  // Returns a clock that follows `now`, but advances by at most one second per call. Time during which this process was
-  // suspended thus does not count as silence of a peer.
-  //
-  // The clock matters only while two processes compete for a member id. The refused process then keeps redialling, and
-  // each attempt calls this function, so the clock keeps pace.
+  // Returns the current time on a clock that advances by at most one second per call. A pause of this process therefore
+  // does not look like a silent peer. The clock is accurate only while calls are frequent, as they are while a refused
+  // peer keeps redialling.
   [[nodiscard]] base::Instant time(base::Instant now);
   [[nodiscard]] static RunVerdict judge_known(Runs& runs, base::Instant now, const RunClaim& claim,
                                               std::optional<base::Instant> heard);

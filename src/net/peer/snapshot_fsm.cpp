@@ -71,8 +71,8 @@ base::Result<SnapshotReceiveFsm::Input> SnapshotReceiveFsm::on_frame(const Frame
 
 OfferVerdict decide_offer(const std::optional<RunningTransfer>& running, base::Term offered) {
   if (!running) return OfferVerdict::take;
-  // A new offer replaces a transfer from an older term, or a transfer whose connection has already closed. The second
-  // case lets a sender that reconnects replace its own earlier transfer, whose handler has not returned yet.
+  // This member is already receiving a snapshot. Abandon that one if the newly offered snapshot has a higher term, or
+  // if the old connection has closed. The second rule lets a sender restart after reconnecting.
   if (running->is_ended || offered > running->term) return OfferVerdict::displace;
   return OfferVerdict::busy;
 }
