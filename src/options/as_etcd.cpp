@@ -100,8 +100,8 @@ std::string in_etcd_terms(std::string_view text) {
       continue;
     }
     out.append(etcd_name_of(*row)).append(word.substr(name.size()));
-    // In `text`, an option's name may be followed by its environment variable, as in "--advertise
-    // (WHITEWATER_ADVERTISE)". Drop that variable, now that the option has been replaced by its name in etcd's terms.
+    // Messages may give an option's environment variable after its flag, as in "--advertise (WHITEWATER_ADVERTISE)".
+    // The flag has just been translated for etcd users, so drop the variable.
     const std::string variable = " (" + std::string(row->environment) + ")";
     if (text.starts_with(variable)) text.remove_prefix(variable.size());
   }

@@ -226,8 +226,8 @@ void check_times(const LoadedOptions& loaded, std::vector<std::string>& errors) 
   const Options& options = loaded.options;
   // A follower must be able to miss one heartbeat without starting an election.
   if (options.heartbeat_interval_ms * 2 >= options.election_timeout_ms) {
-    // Name the option that the operator can fix. If election_timeout_ms was not set, it was computed to fit the
-    // heartbeat interval, and only a low request_timeout_ms can have capped it.
+    // The error message should name an option that the operator has set. If election_timeout_ms is unset, it was
+    // derived automatically and capped at request_timeout_ms. That cap is then what made it too short.
     const std::string limit = is_given(loaded, "election_timeout_ms") ? "election_timeout_ms" : "request_timeout_ms";
     errors.push_back("heartbeat_interval_ms: " + std::to_string(options.heartbeat_interval_ms) +
                      " must be less than half of " + limit + " (" + std::to_string(options.election_timeout_ms) + ")");
@@ -274,8 +274,8 @@ void derive_times(LoadedOptions& loaded) {
   }
   derive("request_timeout_ms", options.request_timeout_ms,
          std::max(options.request_timeout_ms, request_work_ms + 2 * election));
-  // The election timeout states how long a pause the operator considers normal. So raise the defaults for declaring a
-  // disk stalled and for replacing an unreachable member, so that neither is shorter than that timeout.
+  // A long election timeout means that the operator expects long pauses. Raise the defaults of these two timeouts to
+  // match, so that such a pause does not count as a stalled disk or a dead member.
   derive("disk_stall_ms", options.disk_stall_ms, std::max(options.disk_stall_ms, election));
   derive("replace_after_ms", options.replace_after_ms, std::max(options.replace_after_ms, 2 * election));
 }

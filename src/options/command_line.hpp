@@ -19,8 +19,8 @@ namespace whitewater::options {
   return nullptr;
 }
 
-// Parses `arguments` into `app`, and treats `--name=` as an empty value. Throws CLI::ParseError for an invalid command
-// line, which includes a value that is a separate argument and begins with "--".
+// Parses `arguments` into `app`, and treats `--name=` as an empty value. Throws CLI::ParseError if the command line is
+// invalid. `--name --other` is invalid if `--name` needs a value.
 inline void parse_command_line(CLI::App& app, std::span<const std::string> arguments) {
   std::vector<std::string> line;
   const CLI::App* command = &app;

@@ -35,9 +35,8 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   budget.overlay_bytes = part(64, 64 * mib);
   budget.write_buffer_bytes = part(128, 8 * mib);
   budget.write_buffers = 6;
-  // A member with at least 1 GiB gives a sixteenth of its memory (at most 4 GiB) to the store's cache as `spare_bytes`.
-  // That amount is deducted from the reserve for process and allocator overhead, which would otherwise be needlessly
-  // large.
+  // With 1 GiB or more, an eighth of the memory is set aside for process and allocator overhead. The overhead is
+  // smaller than that, so half of the amount (`spare_bytes`, at most 4 GiB) goes to the store's cache.
   const bool is_large = memory >= 1024 * mib;
   const std::uint64_t spare_bytes = is_large ? part(16, 4096 * mib) : 0;
   const std::uint64_t cache_bytes = part(32, 8 * mib) + spare_bytes;

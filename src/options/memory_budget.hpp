@@ -70,9 +70,8 @@ struct MemoryDivision {
 // Recomputes how memory is split between the store's key index and the shared pool for client requests, responses and
 // connections. The pool gets memory that the index does not use yet, and normally shrinks as the index grows.
 //
-// The pool does not shrink below what small connections already hold (`modest_connections_bytes`). The index's limit is
-// lowered instead. Those connections keep only memory that the index was not using, so the index reaches that limit
-// only by growing.
+// The pool stays large enough for the existing small connections, which hold `modest_connections_bytes`. The index's
+// limit is lowered to make up for that. Connections alone can never push the limit below the index's current size.
 [[nodiscard]] MemoryDivision divide_memory(const MemoryBudget& budget, const MemoryDivision& before,
                                            std::size_t index_used_bytes, std::size_t modest_connections_bytes);
 
@@ -90,8 +89,9 @@ struct MemoryDivision {
 // The highest value of the option max_request_bytes that is accepted without checking the member's memory. A request of
 // this size fits even into the smallest supported memory, and into a log entry of every Whitewater version.
 inline constexpr std::uint64_t ordinary_request_bytes_max = (2UL << 20) - (64UL << 10);
-// If the option max_request_bytes exceeds ordinary_request_bytes_max, a member needs this many times as much memory.
-// Writes that wait to commit get 1/32 of the memory, which then holds 48/32 = 1.5 requests of the maximum size.
+// If the option max_request_bytes exceeds ordinary_request_bytes_max, the member's memory must be at least this factor
+// times max_request_bytes. Pending writes get 1/32 of the memory, so their queue then holds 1.5 requests of the maximum
+// size.
 inline constexpr std::uint64_t memory_bytes_per_request_byte = 48;
 
 }  // namespace whitewater::options

@@ -61,8 +61,8 @@ struct Options {
   // The address at which peers reach this member. If it is empty, the server uses the pod's host name if that resolves
   // to POD_IP, and otherwise POD_IP.
   std::string advertise;
-  // The address of the network interface that this process advertises if it uses dns-name discovery and no option gives
-  // it an address.
+  // An IP address of this machine, detected automatically. With dns-name discovery, it is the address given to peers if
+  // no option specifies one.
   std::string guessed_host;
 
   // The following options configure TLS for client connections. The files are in PEM format.
@@ -127,8 +127,8 @@ struct Options {
 
   // The following options are for a data directory that was copied or moved since it was last used.
   std::string moved_from;  // The Kubernetes namespace that the data was moved from, or empty if it was not moved.
-  // If the data directory was copied from another cluster, the name of the new cluster that it starts. Otherwise it is
-  // empty.
+  // Set this to start a separate cluster from copies of another cluster's data directories. The value is a name for the
+  // new cluster.
   std::string copy_as;
 
   // The following options are for disaster recovery and for migrating from etcd.

@@ -30,8 +30,8 @@ inline constexpr std::string_view one_line_rule = "it has more than one line; pu
 
 class SecretReader {
  public:
-  // These functions return an empty result for an empty path. An empty file is reported through problem(), because it
-  // must not silently disable a security check.
+  // These functions return an empty result for an empty path, which callers treat as "not configured". A file that
+  // exists but is empty is reported through problem(). Otherwise it could silently turn off TLS or authentication.
   [[nodiscard]] std::string read(const std::string& path);
   [[nodiscard]] net::TlsTexts read(const TlsFiles& files);
   [[nodiscard]] std::string read_password(const std::string& path);
