@@ -9,9 +9,9 @@
 namespace whitewater::repair {
 namespace {
 
-// Members compare digests of the entries that their stores have applied. They may compare at any of the last
-// `recent_entries` indexes, and at every `lasting_step`-th of the last `lasting_entries`. A store keeps more digests
-// than that, so that a chosen digest still exists when the request for it arrives.
+// These constants limit the log indexes at which members compare digests of their applied entries. Within the last
+// `recent_entries` entries, any index may be used. Further back, the index must be a multiple of `lasting_step` and lie
+// within the last `lasting_entries`. Stores keep digests for longer than that, to allow for requests in flight.
 constexpr std::uint64_t lasting_step = kv::AppliedDigests::lasting_step;
 constexpr std::uint64_t recent_entries = 1024;
 constexpr std::uint64_t lasting_entries = 512UL << 10;
@@ -140,8 +140,8 @@ bool ComparisonFsm::begin_trial(base::Instant now, const Surveys& surveys) {
   return true;
 }
 
-// Starts to compare this member's hash of `subject` with those of the other members. While the whole store is compared
-// without a rate limit, followers are asked before the leader, which is the busiest member.
+// Starts to collect the members' hashes of `subject`, which is a range of records or log entries. An unthrottled
+// comparison asks followers first, to keep its load off the leader.
 void ComparisonFsm::begin(Purpose purpose, Subject subject, const Surveys& surveys) {
   if (auto* range = std::get_if<RangeSubject>(&subject)) range->compacted = surveys.own().compacted;
   std::vector<NodeId> members;
@@ -179,9 +179,8 @@ bool ComparisonFsm::begin_range(base::Instant now, const Surveys& surveys) {
       surveys.of, [&](const auto& item) { return item.first != self_ && is_comparable(item.second); });
   const bool is_alone = own.configuration.members().size() == 1;
   if (!hurried_in_round_) hurried_in_round_ = surveys.round;
-  // An explicitly requested comparison of the whole store gives up if no other member is available to compare with.
-  // Before that, it waits until the members' status has been polled twice more. The first of those polls may have begun
-  // before the request, and so may be out of date.
+  // An explicitly requested comparison gives up if it finds no member to compare with. It waits for two rounds of
+  // status polling first, because one round may already have been in flight when the request came.
   const bool may_end_alone = pass_.is_hurried() && surveys.round >= *hurried_in_round_ + 2;
   if (!has_partner && !is_alone && !may_end_alone) return false;
   if (!pass_.is_running()) {
@@ -245,7 +244,8 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
     }
     if (hash != own) opponents.insert(members.begin(), members.end());
   }
-  // A member whose hash differed in an earlier attempt stays in `opponents` if it is merely unreachable now.
+  // `opponents` holds the members whose hash differs from this member's. Remove those that now agree, lack the data,
+  // have left the cluster or are known to be wrong. Keep those that are merely unreachable.
   std::erase_if(opponents, [&](NodeId member) {
     const Survey* survey = surveys.find(member);
     return groups.at(own).contains(member) || trial.without.contains(member) || !configuration.contains(member) ||
@@ -262,8 +262,9 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
     differences_.at(kind).opponents = std::move(opponents);
     differences_.at(kind).sentence = sentence;
   } else if (differences_.try_emplace(kind, Difference{trial.subject, std::move(opponents), sentence, now}).second) {
-    // The members disagree about the digest of their applied entries, and no majority has decided. A restarted member
-    // has lost those digests and cannot break the tie. So also compare all stored records, which every member can hash.
+    // The members disagree about recently applied entries, and neither side has a majority. A member that has restarted
+    // cannot vote on this, because those digests are kept only in memory. So also compare the stored records, which
+    // every member can hash.
     if (std::holds_alternative<AppliedSubject>(trial.subject) && !pass_.is_hurried()) hurry(now, surveys.own());
   }
   return std::nullopt;

@@ -23,8 +23,8 @@ struct ComparisonOptions {
   // How often this member compares the hash of its recently applied entries with another member's. A hash mismatch that
   // no majority has settled is rechecked at the same interval.
   base::Duration interval = base::seconds(1);
-  // How long two members' store hashes may differ, with no majority for either, before this is reported as a dispute.
-  // The delay is needed because a member that lags slightly cannot supply its hash yet.
+  // The grace period before a hash mismatch between members' stores is reported as a dispute. It gives lagging members
+  // time to supply their hashes, which may produce a majority for one side.
   base::Duration patience = base::seconds(5);
   base::Duration proof_age_max = base::seconds(60);
   std::uint32_t range_bytes = 256UL << 10;
@@ -40,8 +40,8 @@ class ComparisonFsm {
   };
   using Action = std::variant<Ask, WaitUntil, Differs>;
 
-  // `start` and `position` let the comparison of the whole store resume after a restart. `position` is the last record
-  // that the previous process had compared with other members.
+  // A comparison of the whole store with other members continues across restarts. `start` is its saved progress, and
+  // `position` is the id of the last record that it had checked.
   ComparisonFsm(ComparisonOptions options, base::Instant now, const PassStart& start, kv::RecordId position);
 
   void set_pace(PaceOptions pace) { pass_.set_options(pace); }
@@ -55,9 +55,9 @@ class ComparisonFsm {
   // Starts to compare all records of the store with other members, without a rate limit. It does nothing if such a
   // comparison is running or has recently finished, or if a hash mismatch is still unresolved.
   void want_proof(base::Instant now, const Survey& own);
-  // Reports that most members were restarted from older copies of their disks, so this member may be the only one with
-  // the correct data. Normally a store that differs from the majority's is replaced. After this call, such a difference
-  // is only reported, until the whole store has been compared without a mismatch.
+  // Reports that most members were restored from older disks, so the majority's data may be wrong. This member then
+  // does not replace its store just because it differs from the majority's. That lasts until all its records have been
+  // found to match another member's.
   void doubt_majority(base::Instant now, const Survey& own);
   // Sets whether any member's log has diverged from this member's committed history. If so, the majority may be wrong.
   // A difference between this member's store and the majority's is then only reported, and the store is not replaced.
@@ -114,8 +114,8 @@ class ComparisonFsm {
   std::optional<Trial> trial_;
   std::size_t turn_ = 0;  // A counter that rotates which member is asked first, to spread the requests.
   std::optional<Subject> suspicion_;
-  // The open disagreements between this member's store hashes and other members', for which it is not yet known who is
-  // right. The key is Subject::index(), so there is at most one about stored records and one about applied entries.
+  // The unresolved hash mismatches between this member and others. The map is keyed by Subject::index(). So it holds at
+  // most one mismatch in stored records, and one in applied entries.
   std::map<std::size_t, Difference> differences_;
   std::vector<Subject> retries_;
   base::Instant next_look_;

@@ -11,8 +11,10 @@
 
 namespace whitewater::repair {
 
-// A store that cannot be used at startup. Either it failed to open, or the log does not reach back to it, or it was
-// found to differ from the majority before the restart.
+// A store that cannot be used at startup, for one of three reasons:
+// - It failed to open.
+// - Entries are missing between the store's applied index and the start of the Raft log.
+// - A check before the restart found that its data differs from the majority's.
 struct DamagedStore {
   std::string sentence;
   StoreState state = StoreState::none;
@@ -28,7 +30,9 @@ struct DamagedStore {
 
 enum class Fit : std::uint8_t {
   fits,
-  store_is_ahead,   // The store is ahead of the log. The log has lost its end, and perhaps a vote with it.
+  // The store has applied entries that the log lacks. So the log has lost its newest writes, which may include a Raft
+  // vote.
+  store_is_ahead,
   store_is_behind,  // The log starts after the store's last entry, and leaves a gap.
 };
 [[nodiscard]] Fit fit_of(const log::RecoveredLog& log, Index stored, const std::optional<core::TermRun>& installed);
@@ -36,9 +40,9 @@ enum class Fit : std::uint8_t {
 // Returns the newest entry that this member has acknowledged according to its stored record of acknowledgements. The
 // index is zero if there is none.
 [[nodiscard]] EntryId own_note(NodeId self, const std::vector<core::Acknowledged>& acknowledged);
-// Returns the index of the newest log entry that is known to be committed. A member with a damaged store tells its Raft
-// core at startup that everything up to this index is applied. The core keeps all unapplied entries in memory, and
-// would otherwise have to load the whole log.
+// Returns the index of the newest log entry that is known to be committed. A member with a damaged store starts its
+// Raft core with this as the applied index. The core keeps unapplied entries in memory, so a lower index could make it
+// load the whole log.
 [[nodiscard]] Index committed_at_start(const log::RecoveredLog& log, Index stored, EntryId noted);
 
 }  // namespace whitewater::repair

@@ -28,9 +28,10 @@ void StoreRead::run() {
   }
 }
 
-// Hashes a range of store records for a comparison between members. Members erase compacted records at different times,
-// so those records must not affect the hash. Compacted tombstones are skipped here. Obsolete puts can be recognized
-// only with the key index, so Donor::finish() subtracts them later from the hash, which is a sum of per-record digests.
+// Hashes a range of store records for a comparison between members. The hash is a sum of per-record digests.
+//
+// Compacted records must not count, because members erase them at different times. This function skips compacted
+// tombstones. Recognizing an obsolete put needs the key index, so Donor::finish() subtracts those digests later.
 void StoreRead::hash_range() {
   const auto add = [this](kv::RecordId id, std::string_view bytes) {
     if (id.sub >= kv::record_sub_lease) return;
@@ -114,8 +115,8 @@ Answer Donor::finish(StoreRead read, const Holdings& holdings) const {
   if (!read.has_doubts_) return read.is_hash_ ? Answer(read.hash_) : Answer(std::move(read.piece_));
   const kv::Store& store = *holdings.store;
   const kv::Revision compacted = read.range_.compacted;
-  // Puts that a compaction to the revision `compacted` makes obsolete must be left out of the response. The key index
-  // identifies them, but it cannot do so once it has been compacted further. Refuse in that case.
+  // The code below uses the key index to filter out the puts that were obsolete at revision `compacted`. If the store
+  // has since compacted beyond that revision, the index lacks the necessary history, so refuse the request.
   if (store.history_start() > compacted) return Refusal::not_now;
   if (read.is_hash_) {
     for (const StoreRead::Doubt& doubt : read.doubts_) {

@@ -1,6 +1,6 @@
-// Donor serves the requests with which members copy or compare this member's store, whether that is intact or damaged.
-// It opens read-only snapshots of the store ("views"), and returns records and hashes. It runs on the store's thread
-// and does no I/O. If a request needs the disk, Donor returns a StoreRead, which the caller may run on any thread.
+// Donor lets other members copy or compare this member's store, even if the store is damaged. It opens read-only
+// snapshots ("views"), and returns records and hashes from them. It runs on the store's thread and does no I/O. If a
+// request needs the disk, Donor returns a StoreRead, which the caller may run on any thread.
 #pragma once
 
 #include <map>
@@ -33,7 +33,8 @@ class StoreRead {
 
  private:
   friend class Donor;
-  // A put that a compaction may have made obsolete. Only the store's key index can determine whether it has.
+  // A put that is old enough to have been compacted. finish() looks it up in the store's key index, and leaves it out
+  // of the hash if it is obsolete.
   struct Doubt {
     kv::RecordId id;
     std::string key;

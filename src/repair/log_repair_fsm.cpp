@@ -79,11 +79,11 @@ LogRepairFsm::Action LogRepairFsm::rejoin() {
   return Rejoin{!lacks_room_};
 }
 
-// Returns the candidates for the index after which the replacement for this member's damaged log starts, best first:
-// 1. The last index of an intact store, because the entries that it has applied are not needed.
+// Returns the possible starting points for rebuilding this member's damaged log. The new log would begin right after
+// the chosen index. In order of preference, they are:
+// 1. The applied index of an intact store, because earlier entries are not needed.
 // 2. Zero, so that a store can be rebuilt from the whole log.
-// 3. An index no later than the last index of a partly readable store, which can then be repaired and brought up to
-//    date.
+// 3. An index at or before the applied index of a damaged store, which can then be repaired and brought up to date.
 std::vector<Index> LogRepairFsm::bases() const {
   const Survey& own = surveys_.own();
   std::vector<Index> whole;
@@ -99,13 +99,11 @@ std::vector<Index> LogRepairFsm::bases() const {
   bases.insert(bases.end(), whole.begin(), whole.end());
   if (surveys_.round == 0) return bases;
   bases.emplace_back(0);
-  // The candidates below start the repaired log at a later index, and so discard older entries. Wait a while for
-  // unreachable voters before offering them. Such a voter may have the only intact store, and need those entries to
-  // catch up.
+  // The remaining choices would drop older entries from the rebuilt log. An unreachable voter may have the only intact
+  // store, and need those entries to catch up. So wait a while for all voters to respond.
   if (!surveys_.have_all_voters_answered() && surveys_.round < silent_rounds_max) return bases;
-  // Start the repaired log as early as possible, right after `lacking_`, the last entry that no member can read.
-  // Merging the members' damaged stores into an intact one needs the log entries between their applied indexes, so no
-  // readable entry should be dropped.
+  // Prefer to start the new log right after `lacking_`, the newest lost entry. That keeps the most entries, which may
+  // be needed later to merge the members' damaged stores.
   if (!holed.empty() && lacking_ < holed.back()) bases.push_back(lacking_);
   bases.insert(bases.end(), holed.begin(), holed.end());
   return bases;
@@ -126,8 +124,8 @@ std::vector<EntryId> LogRepairFsm::ends() const {
   for (const auto& [member, survey] : surveys_.of) {
     if (survey.store == StoreState::whole || survey.store == StoreState::holed) others.push_back(survey.stored);
     if (survey.knows_vote) others.push_back(survey.last);
-    // The end of each range of intact entries, in any member's log, is a candidate for the last entry of this member's
-    // repaired log. That keeps as many entries as possible when the other members' logs are damaged too.
+    // The rebuilt log may also end where an intact range of any member's log ends. This saves as many entries as
+    // possible if the other logs are damaged too.
     for (const log::EntrySpan& span : survey.spans) others.push_back({span.last, span.term});
   }
   std::erase_if(others, [&](const EntryId& end) { return is_older(end, oldest) || end.term.is_zero(); });

@@ -1,7 +1,7 @@
-// LogRepairFsm decides how a member whose log cannot be opened recovers before it takes part in Raft again
-// (docs/decisions/0022). If the member still knows its vote, it assembles an intact log from the entries of all
-// members. Otherwise it rejoins as a new member, but only when a majority is ready without it. While neither is
-// possible, it waits and changes nothing.
+// LogRepairFsm plans the recovery of a member whose Raft log is too damaged to open (docs/decisions/0022). If the
+// member still knows its vote, it rebuilds its log from the intact entries of all members. Otherwise it rejoins as a
+// new member, provided that the other members form a healthy majority. If neither is possible yet, it waits and changes
+// nothing.
 //
 // The class does no I/O. Its owner sends the requests and writes the new log.
 #pragma once
@@ -58,7 +58,7 @@ class LogRepairFsm {
   std::optional<EntryFetch> fetch_;
   NewLog log_;
   std::size_t fetched_bytes_ = 0;
-  Index lacking_;  // The highest index in this member's log whose entry is not intact on any member.
+  Index lacking_;  // The index of the newest entry of this member's log that none of the members can supply.
   Standing standing_ = asking_the_others();
 };
 

@@ -53,8 +53,7 @@ struct Survey {
   core::Configuration configuration;  // The newest cluster configuration that the member has. It may be empty.
 
   StoreState store = StoreState::none;
-  // The last entry applied to the member's store on disk, which is the state that a copy of it would have. The term is
-  // zero if it is unknown.
+  // The last log entry whose changes the member's store has written to disk. The term is zero if it is unknown.
   EntryId stored;
   std::uint64_t store_bytes = 0;
   // The next four fields describe a store that is intact and in use. For any other store they are zero.
@@ -98,7 +97,7 @@ struct View {
   std::uint64_t id = 0;
   kv::StoreMeta meta;
   Term term;  // The term of the entry meta.applied, or zero if it is unknown.
-  // The store may already have erased the records that a compaction up to this revision has made obsolete.
+  // The compaction revision up to which the store may already have erased old versions of keys.
   kv::Revision erased_upto = 0;
   // Whether the member has the store's key index in memory. Only then can it recognize the puts that a compaction makes
   // obsolete, and leave them out of its responses.
@@ -135,8 +134,8 @@ using Subject = std::variant<RangeSubject, AppliedSubject>;
 
 struct HashQuestion {
   Subject subject;
-  // The requester's own hash of `subject`. If the responder computes a different one, it starts its own comparison with
-  // all members to find out whose store is wrong.
+  // The hash that the requester computed for the same data. If the responder gets a different result, it asks all
+  // members for their hashes to find out whose store is wrong.
   std::optional<std::uint64_t> hash;
   // If not zero, the member that hashes a range of records may stop after about this many bytes. Hash::upto reports how
   // far it got.

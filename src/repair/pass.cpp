@@ -81,8 +81,8 @@ void Pass::end(base::Instant now) {
   report_.has_ever_ended = true;
   report_.total_bytes = report_.done_bytes;
   ended_at_ = now;
-  // If this check of all data was resumed after a restart, start the next one without a pause. The data that was read
-  // before the restart may have changed while the member was stopped.
+  // Normally a pause follows each complete read of the data. Skip the pause if a restart interrupted this read. The
+  // part that was read before the restart may have been damaged while the member was down.
   is_resting_ = !is_resumed_;
 }
 

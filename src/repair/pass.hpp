@@ -40,8 +40,8 @@ class Pass {
 
   void set_options(PaceOptions options) { options_ = options; }
   [[nodiscard]] bool is_on() const { return options_.rate_bytes != 0; }
-  // Returns when the background check may next read, either to continue or to start over. Returns nullopt if periodic
-  // checks are turned off and hurry() has not started one.
+  // Returns the time at which the background check may do its next read. Returns nullopt if periodic checks are
+  // disabled and no check has been requested with hurry().
   [[nodiscard]] std::optional<base::Instant> due_at() const;
   // Starts a throttled check of all data. Returns true if it resumes a check that a restart interrupted, so that the
   // caller continues at its saved position. Otherwise the caller must read from the beginning.

@@ -1,8 +1,8 @@
 // RemedyKind lists the repair situations for which `doctor` and `check` give specific advice. The code does no I/O.
 //
-// A repair::Report is sent to peers and as JSON without a field for the kind. Instead, its `remedy` text contains a
-// fixed phrase for each kind (marker_of()), and the receiver searches the text for these phrases. Members of all
-// versions rely on them, so they are part of the peer protocol and must not be reworded.
+// The serialized forms of repair::Report have no field for the kind. The receiver derives it from the report's `remedy`
+// text, which contains a fixed phrase for each kind (marker_of()). These phrases are therefore part of the peer
+// protocol, and must not be reworded.
 #pragma once
 
 #include <array>

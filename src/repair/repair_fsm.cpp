@@ -39,9 +39,8 @@ RepairFsm::RepairFsm(RepairOptions options, const replica::MemberFsm& member, co
 
 void RepairFsm::look(base::Instant now) {
   const replica::Replica& replica = member_.replica();
-  // Decide whether store damage would be a new incident that must be reported. It is new if no damage is known. It is
-  // also new if `damaged_` describes an earlier incident whose store has already been replaced by an intact one, which
-  // is still catching up.
+  // Report each incident of store damage only once. `damaged_` stays set while a replacement store catches up, so
+  // damage to the replacement counts as a new incident.
   const bool is_new = !damaged_ || (has_index_ && damaged_->state == StoreState::whole);
   if (node().is_store_damaged() && is_new) {
     const auto failure = replica.store().failure();
@@ -170,7 +169,8 @@ bool RepairFsm::asks_beyond_configuration() const {
          (node().leader().is_zero() && (node().awaits_newer_log() || node().missing()));
 }
 
-// A log's end excludes entries that no member has intact, so that such entries do not block an election.
+// Returns the last entry of each other member's log, for deciding who may win an election. If damage has destroyed
+// every copy of an entry, the log counts as ending before that entry. Otherwise the lost entry could block elections.
 std::map<NodeId, EntryId> RepairFsm::log_ends() const {
   const Index committed = surveys_.newest_committed().index;
   std::map<NodeId, EntryId> ends;
@@ -236,9 +236,8 @@ std::optional<RepairAction> RepairFsm::fetch_entries(base::Instant now, std::opt
   auto plan = surveys_.plan(lacking->after.index, lacking->upto);
   if (!plan && !need && lacking->is_committed) need = {plan.error(), id_at(node().committed())};
   if (!plan || std::exchange(fetched_in_round_, surveys_.round) == surveys_.round) return std::nullopt;
-  // The entries to fetch must continue this member's log. So check that the log they come from has the same term at the
-  // index `lacking->after` as this member's log. If it does not, they are leftovers of a deposed leader, or belong to a
-  // history that diverged when most members were restored from older disks.
+  // Apply Raft's consistency check before fetching: the remote log must have the same term at `lacking->after` as the
+  // local log. A mismatch means that the remote entries come from a deposed leader or a diverged history.
   const std::optional<Term> term_before = surveys_.term_at(lacking->upto, lacking->after.index);
   if (term_before ? *term_before != lacking->after.term : !lacking->is_committed) return std::nullopt;
   if (plan->empty()) {

@@ -75,9 +75,8 @@ class RepairFsm {
   // after each polling round.
   [[nodiscard]] std::map<NodeId, EntryId> log_ends() const;
   [[nodiscard]] base::Duration survey_pause() const;
-  // Returns whether this member's list of cluster members may be out of date. The caller regularly requests the status
-  // of every member on that list. If this returns true, it should also ask any further members that the responses
-  // mention.
+  // Returns true if this member's cluster configuration may be out of date. The caller must then poll not only the
+  // configured members, but also any members that their responses mention.
   [[nodiscard]] bool asks_beyond_configuration() const;
 
   [[nodiscard]] RepairAction next_repair(base::Instant now);
@@ -96,9 +95,8 @@ class RepairFsm {
   // Starts to verify the whole store against the other members' stores, unless that has just been done. Call it before
   // handing out a copy of the store, and get the result from is_proven().
   void want_proof(base::Instant now);
-  // Returns whether the store has passed the verification against other members that want_proof() started, or nullopt
-  // while that is in progress. Returns false if the store is damaged, or if its hash has differed from another member's
-  // since that call.
+  // Returns the result of the store verification that want_proof() started, or nullopt if it is still running. The
+  // result is false if the store is damaged, or if any hash differed from another member's in the meantime.
   [[nodiscard]] std::optional<bool> is_proven(base::Instant now);
 
   // Serves a repair request from the member `asker`. If the request is for this member's status, the reply is a Survey
@@ -160,9 +158,9 @@ class RepairFsm {
   bool has_met_restored_majority_ = false;
   // True from a call of want_proof() until the whole store has been verified against the other members' stores.
   bool wants_proof_ = false;
-  // True if this store has disagreed with another member's at any time since want_proof() was called. The flag stays
-  // set even if the stores agree again. A compaction may merely have erased the differing records, and a copy of this
-  // store that was started earlier would still contain them.
+  // True if a hash of this store has differed from another member's since want_proof() was called. It stays true even
+  // if the mismatch disappears. A compaction may have erased the bad records here, while a copy in progress still
+  // includes them.
   bool is_doubted_ = false;
   Donor donor_;
   std::vector<Event> events_;

@@ -48,10 +48,9 @@ void Salvage::judge_vote(const Leftovers& leftovers) {
   for (const auto& [member, entry] : leftovers.acknowledged) {
     if (member != self_ && !survey_.configuration.contains(member)) continue;
     if (entry.index > survey_.committed.index) survey_.committed = entry;
-    // If this member once acknowledged an entry beyond the end of its log, the log has lost its tail. The log also
-    // stores the Raft vote, so a newer vote may have been lost too. That does not apply if `leftovers.missing` is set:
-    // the member then already knew that it lacked entries before its log was damaged, and its stored vote is valid
-    // (docs/decisions/0011).
+    // If this member has acknowledged an entry that its log now lacks, the log has lost its newest writes. Those may
+    // include a Raft vote, so the stored vote cannot be trusted. Skip this check if an earlier run already noticed the
+    // loss and recorded it in `leftovers.missing` (docs/decisions/0011).
     const bool went_further = member == self_ && is_older(survey_.last, entry);
     if (went_further && !leftovers.missing && !is_installed) survey_.knows_vote = false;
   }

@@ -46,8 +46,8 @@ class Salvage {
   [[nodiscard]] LogRepairFsm begin_repair(bool lacks_room) const;
   // Returns an intact log if this member's own store and entries are enough to build one, and otherwise nullopt.
   [[nodiscard]] std::optional<NewLog> mend_alone();
-  // Returns the longest log that the intact entries form after the store's last entry, whether or not they were
-  // committed. It is used to force a new cluster from this member's data.
+  // Builds a log for forcing a new cluster from this member's data. The log starts after the store's applied index, and
+  // holds as many consecutive intact entries as possible, committed or not.
   [[nodiscard]] NewLog rest();
   [[nodiscard]] Index rest_upto() const;
 

@@ -54,8 +54,8 @@ StoreCopy::Action StoreCopy::open_view(Source& source) {
 
 void StoreCopy::on_backend(std::unique_ptr<kv::Backend> backend) {
   WW_ASSERT(!writer_);
-  // When other stores fill the gaps of the store that is being copied, they may supply records that it had already
-  // compacted away. Mark the compaction as unfinished, so that it runs again in the new store.
+  // The new store may combine records from several members, and some of them may not have finished compacting. Mark the
+  // last compaction as unfinished, so that the new store runs it again.
   if (sources_.size() > 1) meta_.compaction_finished = -1;
   writer_ = std::make_unique<kv::SnapshotWriter>(std::move(backend), kv::SnapshotHeader{meta_});
 }
@@ -67,11 +67,11 @@ kv::Revision StoreCopy::clean_upto(const Source& source) const {
   return std::max(view.meta.compaction_finished, std::min(meta_.compacted, view.meta.current));
 }
 
-// Returns whether the member `source` may supply the next records, those after `position_`, for the new store. A member
-// that has already erased compacted records in that range is ruled out in two cases:
-// - Its compaction revision is higher than the new store's. It may then lack records that the new store needs.
-// - Another member has already supplied uncompacted puts. `source` may have erased the tombstones that follow them, and
-//   the deleted keys would reappear.
+// Returns whether `source` may supply the records after `position_` for the new store. If `source` has already
+// compacted that range, two conditions apply:
+// - It must not have compacted further than the new store, or needed records would be missing.
+// - No other member may have supplied records that are less compacted. The new store could otherwise get a key's old
+//   put without its later tombstone, and the deleted key would reappear.
 bool StoreCopy::may_continue_with(const Source& source) const {
   if (source.is_lost || source.hole_upto > position_) return false;
   if (!source.view) return true;
@@ -168,9 +168,8 @@ void StoreCopy::on_piece(Source& source, kv::RecordPiece piece) {
   waiting_ = std::move(piece.records);
 }
 
-// `records` come from the store of `source`, which has applied fewer log entries than the new store must reflect. This
-// removes from `records` the lease and user records that the additional entries have erased. Returns false if it cannot
-// tell for some record whether they erased it.
+// Filters `records`, which come from a store that lags behind the one being built. It removes the lease and user
+// records that later log entries have erased. Returns false if that cannot be determined for some record.
 bool StoreCopy::drop_erased_tables(Source& source, std::string& records) {
   std::string kept;
   bool is_known = true;
@@ -209,9 +208,9 @@ StoreCopy::Action StoreCopy::finish(const Surveys& surveys) {
   }
   is_made_ = !term_.is_zero() || meta_.applied.is_zero();
   if (is_made_) return Done{};
-  // The term of the copied store's last entry is unknown, because the member that supplied the store has lost its log.
-  // Derive it from the other members' status reports. Reports that were requested before the copy started may not
-  // include that entry yet, so wait for newer ones.
+  // The new store needs the term of its last applied entry, but the member that supplied the data has lost its log.
+  // Look the term up in the other members' status reports. Wait for fresh reports first, because older ones may predate
+  // that entry.
   if (surveys.round < opened_in_round_ + 2) return AwaitSurveys{};
   term_ = surveys.committed_term(meta_.applied).value_or(Term(0));
   is_made_ = !term_.is_zero();

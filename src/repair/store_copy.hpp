@@ -1,7 +1,7 @@
-// StoreCopy is one attempt to build an intact store from the stores that the members offer. It reproduces the state of
-// one store, the base, by reading its records in the order of history. Records that the base cannot read come from the
-// other stores, if that provably gives the same state (docs/decisions/0022). The class does no I/O: its owner sends the
-// requests and supplies an empty backend.
+// StoreCopy is one attempt to build an intact store by copying another member's store, called the base. It reads the
+// base's records in revision order. If some are damaged, it fetches them from other members' stores, provided that the
+// result is provably the same (docs/decisions/0022). The class does no I/O: its owner sends the requests and supplies
+// an empty backend.
 #pragma once
 
 #include <memory>
@@ -24,7 +24,7 @@ class StoreCopy {
   struct Done {};
   struct Failed {
     std::string why;
-    // True if copying the store would fail again as long as the members' stores stay as they are.
+    // True if retrying this StoreCopy is pointless until some member's data changes. False for a transient failure.
     bool is_lasting = false;
   };
   using Action = std::variant<Ask, OpenBackend, Pause, AwaitSurveys, Done, Failed>;
@@ -52,9 +52,9 @@ class StoreCopy {
     bool is_lost = false;
     kv::RecordId hole_upto{};
     bool has_given = false;
-    // These fields are used if the store of `member` fills gaps in another member's store that has a different applied
-    // index. `changes` summarizes what the log entries between the two indexes did to leases and users.
-    // `are_changes_sought` is true once fetching those entries was attempted.
+    // These two fields are used when this member's records are merged with those of a store at a different applied
+    // index. `changes` summarizes the lease and user changes between the two indexes. `are_changes_sought` is true once
+    // there has been an attempt to compute it.
     bool are_changes_sought = false;
     std::optional<TableChanges> changes{};
   };
@@ -76,8 +76,8 @@ class StoreCopy {
   // it cannot read.
   std::vector<Source> sources_;
   Source* asked_ = nullptr;
-  // Set while log entries are being fetched so that records from two members' stores can be merged. It fetches the
-  // entries between the applied indexes of `sources_.front()` and `asked_`.
+  // The download of log entries that is in progress, if any. The entries lie between the applied indexes of
+  // `sources_.front()` and `asked_`, and are needed to merge records from those two stores.
   std::optional<EntryFetch> changes_fetch_;
   std::size_t silences_ = 0;  // The number of consecutive requests that got no response or a temporary refusal.
   std::uint64_t opened_in_round_ = 0;

@@ -62,8 +62,8 @@ std::vector<NodeId> bases_of(const Surveys& surveys, const StoreNeed& need) {
   return bases;
 }
 
-// Returns the members whose stores can fill the unreadable ranges of `base`'s store. Those whose applied index is
-// nearest to `base`'s come first, because their records are the most likely to be compatible.
+// Returns the members that can supply replacements for damaged records in the store of the member `base`. Members whose
+// applied index is closest to that store's come first, because their data differs least.
 std::vector<NodeId> donors_for(const Surveys& surveys, NodeId base) {
   const Survey* holed = surveys.find(base);
   std::vector<NodeId> donors;

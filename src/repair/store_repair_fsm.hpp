@@ -25,7 +25,7 @@ struct StoreNeed {
 
 namespace action {
 
-struct Wait {};  // Tells the owner to wait for the next round of status polling.
+struct Wait {};  // Tells the caller to do nothing until it has polled the other members' status again.
 using Pause = StoreCopy::Pause;
 using OpenBackend = StoreCopy::OpenBackend;
 // Tells the caller to abandon an unfinished copy of a store. It must destroy `copy`, and delete the folder that it
@@ -69,9 +69,8 @@ class StoreRepairFsm {
   using Offers = std::vector<std::tuple<NodeId, StoreState, Index, std::size_t>>;
   struct Failure {
     std::string why;
-    // The data that the members could supply when copying a store failed. As soon as they report something different,
-    // the copy may be retried without waiting for `until`. The vector is empty after a transient failure, whose retry
-    // always waits for `until`.
+    // A summary of the members' data at the time of the failure. If the summary changes, the repair is retried at once
+    // instead of at `until`. It is empty after a transient failure, which is always retried at `until`.
     Offers offers;
     base::Instant until;
   };
@@ -82,17 +81,15 @@ class StoreRepairFsm {
     std::unique_ptr<StoreCopy> copy;
     std::uint64_t store_bytes = 0;
     bool needs_proof = false;
-    // The value of Surveys::round when this attempt to copy the store of `base` began. A claim by `base` to have
-    // verified its store counts only if it comes from a later round of status reports. An earlier claim may refer to an
-    // old verification.
+    // The round of status polling (Surveys::round) in which this attempt began. The member `base` must report in a
+    // later round that it has verified its store. An earlier report could refer to an old verification.
     std::uint64_t round = 0;
     Proof proof = Proof::none;
     bool has_room = false;
     std::optional<base::Instant> busy_since{};
     std::optional<EntryFetch> log_check{};
-    // This member's log may start later than the point at which a store copied from another member ends. The entries in
-    // between, up to this index, are fetched from other members (`log_check`) and applied to the copy before it is
-    // installed.
+    // The log index that the new store must reach before it is installed, so that this member's log can continue from
+    // there. If the copied store ends earlier, the missing entries are fetched from other members and applied to it.
     Index apply_upto{};
     bool has_log_failed = false;
   };

@@ -130,9 +130,8 @@ EntryId Surveys::whole_end(NodeId member, Index after) const {
   return newest;
 }
 
-// To count as able to win an election, a member's log must be at least as up to date as the logs of a majority. The
-// members may report different configurations, and any of them may have committed an entry. So a majority is required
-// in each one.
+// A log can win an election if it is at least as up to date as the logs of a majority. The members may disagree about
+// the current configuration, so require such a majority in every configuration that they report.
 std::optional<EntryId> Surveys::end_of_majority(NodeId without) const {
   const auto configurations = configurations_of(*this);
   std::optional<EntryId> oldest;

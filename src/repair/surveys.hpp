@@ -36,8 +36,8 @@ struct Surveys {
   // Returns the term at `index` in the Raft log whose last entry is `end`. By log matching, `end` determines all
   // entries before it. Returns nullopt if the entry ranges that the members have reported do not reveal the term.
   [[nodiscard]] std::optional<Term> term_at(EntryId end, Index index) const;
-  // Returns the term of the committed entry at `index`, or nullopt if the members' status reports in `of` do not reveal
-  // it. The entry must have been committed before those reports were requested.
+  // Returns the term of the committed entry at `index`, or nullopt if no member's status report reveals it. The entry
+  // must have been committed before the reports were requested.
   [[nodiscard]] std::optional<Term> committed_term(Index index) const;
   // Plans how to download the log entries from `after` + 1 up to and including `end`. Returns ranges of entries in
   // ascending order, each with a member that has it intact, preferably this member. On failure, the error is the index
@@ -45,13 +45,12 @@ struct Surveys {
   [[nodiscard]] boost::system::result<std::vector<Fetch>, Index> plan(Index after, EntryId end) const;
   // Returns the newest entry that any member knows to be committed.
   [[nodiscard]] EntryId newest_committed() const;
-  // Returns the last entry of `member`'s log that is still usable despite damage. An entry is usable if every entry
-  // from `after` + 1 up to it is intact on at least one member. The members' status reports must include Survey::spans.
+  // Returns the newest entry up to which the log of `member` can be reconstructed despite damage. Lost entries may come
+  // from any member, and entries up to `after` are not needed. The status reports must include Survey::spans.
   [[nodiscard]] EntryId whole_end(NodeId member, Index after) const;
 
-  // Finds the least up-to-date member whose log could still win an election, and returns the last entry of that log. By
-  // Raft's election restriction, that log holds every committed entry. The member `without` counts neither as a
-  // candidate nor as a voter.
+  // Returns the last entry of a log that is certain to contain every committed entry. Any log that could win an
+  // election qualifies, and the least up-to-date one is chosen. The member `without` is ignored.
   [[nodiscard]] std::optional<EntryId> end_of_majority(NodeId without = {}) const;
   [[nodiscard]] bool have_all_voters_answered() const;
   // Returns the leader's id if the other members can do without this member: they have a leader, and a majority of the

@@ -15,9 +15,8 @@ void TableChanges::add(const core::Entry& entry) {
   const kv::Actor actor = kv::take_actor(bytes);
   const auto command = kv::decode_command(bytes);
   if (!command) return;
-  // Record the commands that can erase or replace a lease's stored record, so that fate_of() can tell whether the
-  // record still exists after this entry. Grants are ignored, because a grant for an existing lease just fails and
-  // leaves its record unchanged.
+  // Remember each command that could change or remove an existing lease, for use by fate_of(). A grant cannot do that,
+  // because it fails if the lease already exists.
   if (const auto* revoke = std::get_if<kv::RevokeLease>(&*command)) {
     add_revoke(*revoke, actor);
   } else if (const auto* renew = std::get_if<kv::RenewLeases>(&*command)) {
@@ -41,8 +40,9 @@ void TableChanges::add_revoke(const kv::RevokeLease& revoke, const kv::Actor& ac
   }
 }
 
-// Checks whether any log entry passed to add() would erase or replace `record`, under the same conditions as kv::Store.
-// The order of the entries does not matter, because `record` is unchanged until the first entry that affects it.
+// Checks whether applying the log entries passed to add() would erase or replace `record`. The lease rules below must
+// match those in kv::TableCommands. The order of the entries is irrelevant, because any one that affects `record`
+// erases it.
 TableChanges::Fate TableChanges::fate_of(std::string_view record) {
   if (has_standby_step_) return Fate::unknown;
   if (kv::is_standby_record(record)) return Fate::kept;
@@ -67,9 +67,8 @@ TableChanges::Fate TableChanges::fate_of(std::string_view record) {
 }
 
 bool TableChanges::fits_later(const kv::Store& store) const {
-  // A standby cluster, or one that is fenced for a failover, refuses commands that change leases. The lease commands
-  // passed to add() may have been applied before or after the cluster entered that state. So it is unknown whether they
-  // took effect.
+  // A cluster refuses lease changes while it is a standby, or while a standby has blocked its writes. It is unknown
+  // when that began, so the lease commands passed to add() may or may not have taken effect.
   if (store.standby().is_frozen() && !leases_.empty()) return false;
   return !assumes_no_auth_ || !(store.auth().is_enabled() || has_auth_change_);
 }

@@ -21,16 +21,15 @@ class TableChanges {
   void add(const core::Entry& entry);
 
   // Returns whether applying the log entries passed to add() would keep or erase `record`, a stored lease, user, role
-  // or quota. `record` must come from a store that has not applied those entries. A client's request to revoke a lease
-  // is assumed to have succeeded. With auth enabled it might have been denied, so call fits_later() afterwards.
+  // or quota. `record` must come from a store that has not applied those entries. The result assumes that no lease
+  // command was refused, which the caller must verify afterwards with fits_later().
   [[nodiscard]] Fate fate_of(std::string_view record);
-  // Returns whether the results of fate_of() can be trusted. They assume that no lease command was refused, for example
-  // for lack of permission. `store` must have applied the log entries passed to add(), and its state shows whether a
-  // refusal was possible.
+  // Returns whether the results of fate_of() can be trusted. They cannot if a lease command may have been refused, for
+  // example because `store` has auth enabled. `store` must have applied the log entries passed to add().
   [[nodiscard]] bool fits_later(const kv::Store& store) const;
-  // Returns whether the repaired `store` is certain to have all its lease, user, role and quota records. Call this if
-  // some of its records came from a newer store. The log entries passed to add() are those that only the newer store
-  // has applied, and they may have erased such records there.
+  // Call this if `store` was repaired with records from a more recent store. The entries passed to add() must be those
+  // between the two stores' applied indexes. Returns false if those entries may have erased a lease, user, role or
+  // quota record that `store` needs.
   [[nodiscard]] bool fits_earlier(const kv::Store& store) const;
 
  private:
