@@ -22,9 +22,8 @@ void AdmissionWindow::on_full(base::Instant now) {
 }
 
 void AdmissionWindow::on_modest_client(base::Instant now) {
-  // A low-volume client has just appeared, and its requests would queue in the log behind another client's flood. Drop
-  // the limit on work in flight (`size_`) to its minimum to drain that queue. While the limit grows again, the true
-  // round-trip time can be measured.
+  // A low-volume client has just appeared, and its requests would queue in the log behind another client's flood. Drain
+  // that queue by dropping the limit on work in flight (`size_`) to its minimum.
   if (!narrow_until_) {
     size_ = narrow_cost_min;
     measurement_.reset();

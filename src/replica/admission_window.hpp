@@ -1,12 +1,12 @@
-// AdmissionWindow limits how much work a member's clients may have in flight at once. Any more would only queue in the
-// log, where no request can overtake another. The limit is the amount of work that the cluster completes in a target
-// time, measured while requests were waiting. There are two modes:
+// AdmissionWindow limits how much work a member's clients may have in flight. Excess requests wait outside the Raft
+// log, where they can still be reordered fairly. The limit is the cluster's measured throughput times a target latency.
+// There are two modes:
 //
-// - In wide mode, the target time is two round trips plus a queueing delay. A client that floods the member gets the
-//   cluster's full throughput.
-// - In narrow mode, it is only two round trips, so almost nothing queues in the log. This mode is used while one client
-//   floods the member and another ("modest") client sends few requests. It gives up some throughput so that those few
-//   requests do not wait behind the flood.
+// - In wide mode, the target is two round trips plus a queueing delay. A busy client gets the cluster's full
+//   throughput.
+// - In narrow mode, the target is only two round trips, so almost nothing queues in the log. This mode applies while
+//   one client floods the member and another ("modest") client sends few requests. Throughput is lower, but the modest
+//   client does not wait behind the flood.
 //
 // Work is measured in bytes; see docs/decisions/0024. The class does no I/O and runs on the replica's thread.
 #pragma once
@@ -38,9 +38,9 @@ class AdmissionWindow {
   // Reports a request from a low-volume client while another client floods this member. The limit on requests in flight
   // is then lowered for `narrow_time`, so that the low-volume client does not queue behind the flood.
   void on_modest_client(base::Instant now);
-  // Detects low-volume clients of other members while a client floods this member. `own_cost` and `others_cost` are the
-  // bytes of newly applied entries that this member and the other members proposed. All members share one log, so the
-  // flood delays the others' writes too. If they write comparatively little, this calls on_modest_client().
+  // Reports the bytes of newly applied entries, split into this member's proposals (`own_cost`) and all others. If the
+  // other members write comparatively little, the limit on this member's requests in flight is lowered. That keeps
+  // their writes from queueing behind this member's in the shared log.
   void on_applied(base::Instant now, std::size_t own_cost, std::size_t others_cost);
 
  private:

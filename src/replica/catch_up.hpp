@@ -30,9 +30,8 @@ class CatchUp {
 
   // Returns true if the store has caught up with a leader at least once since this process started.
   [[nodiscard]] bool has_caught_up() const { return has_caught_up_; }
-  // Returns how far the store lags behind the cluster, as a duration. observe() notes the commit index, and notes it
-  // anew once the store has applied it. The lag is the time since it was last noted, or zero if no leader has been
-  // heard from yet.
+  // Returns how far the store lags behind the cluster, as a duration. This is the time for which the store has been
+  // working towards the commit index last sampled by observe(). It is zero before the first call of observe().
   [[nodiscard]] base::Duration lag(base::Instant now) const { return lap_ ? now - lap_->begun : base::Duration{0}; }
 
  private:

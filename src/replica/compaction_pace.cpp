@@ -8,9 +8,9 @@ namespace {
 
 constexpr base::Duration counting_interval = base::milliseconds(200);
 constexpr std::uint64_t busy_writes_per_second = 1000;
-// While clients write heavily, a compaction erases records from RocksDB at a base rate plus a rate that is proportional
-// to the clients' writes. Before that, it removes the records from the in-memory key index. That step is cheaper, and
-// runs `forgotten_per_erase` times as fast.
+// These three constants set the speed of a compaction under heavy write load. It erases `erases_per_second_min` records
+// per second from RocksDB, plus `erases_per_ten_writes` for every ten client writes. Removing records from the
+// in-memory key index is cheaper, and runs `forgotten_per_erase` times as fast.
 constexpr std::uint64_t erases_per_second_min = 2'500;
 constexpr std::uint64_t erases_per_ten_writes = 14;
 constexpr std::uint64_t forgotten_per_erase = 5;

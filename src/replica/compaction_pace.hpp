@@ -1,7 +1,6 @@
-// CompactionPace decides how fast a member removes the records that a compaction has made obsolete. All members start
-// the removal at the same moment, so there is no unaffected majority that could serve writes. Under load, the removal
-// is therefore throttled to slightly more than the rate at which records are written. MemberFsm owns this object, and
-// it does no I/O.
+// CompactionPace decides how fast a member removes the records that a compaction has made obsolete. All members do this
+// work at the same time, so running it at full speed would slow down the whole cluster. Under load, records are
+// therefore removed only slightly faster than they are written. MemberFsm owns this object, and it does no I/O.
 #pragma once
 
 #include <cstddef>

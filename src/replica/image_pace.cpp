@@ -10,9 +10,8 @@ using Draft = kv::ImageStatus::Draft;
 // The key index is saved to disk only if a restart would otherwise have to scan at least about this many records to
 // rebuild it. A shorter scan takes less than 50 ms.
 constexpr std::uint64_t backlog_min = 16'384;
-// A restart loads the saved copy of the key index, and scans the records that were written after it. A new copy is due
-// when those records amount to 1/16 of the index on a busy store, or 1/64 on a quiet one. Scanning a record costs about
-// 30 times as much as loading it from the copy.
+// The key index is saved to disk again when the number of unsaved records reaches the index size divided by one of
+// these. The threshold is low because a restart needs about 30 times as long for an unsaved record as for a saved one.
 constexpr std::uint64_t busy_backlog_divisor = 16;
 constexpr std::uint64_t quiet_backlog_divisor = 64;
 

@@ -36,12 +36,11 @@ class ImagePace {
   std::uint64_t written_ = 0;  // The store's write counter at the start of the current measuring period.
   bool is_quiet_ = false;
   bool has_begun_in_quiet_ = false;
-  // The earliest time at which the key index may be saved to disk again. A save may start sooner if the clients have
-  // just stopped writing.
+  // While the store is busy, the key index is not saved to disk again before this time.
   base::Instant next_begin_;
   base::Instant next_flush_;
-  // A newly saved copy of the key index may be used only once the records that it lists are on disk. This is true if a
-  // flush of the store has already been requested for that purpose.
+  // True once a flush of the store has been requested for the newly saved key index. The saved index becomes usable
+  // only when the records that it lists are on disk.
   bool has_flushed_ = false;
 };
 

@@ -32,9 +32,9 @@ void LeaseClock::on_time(base::Instant now, const RaftState& raft) {
 
   if (std::exchange(term_, raft.term) == raft.term) return;
   term_start_ = time_;
-  // A new term has begun. If lease renewals were recently interrupted, this election ends a cluster outage. The
-  // interruption may lie up to detection_time() back, because a member that resumes after a freeze keeps counting time
-  // until it notices that its leader is lost.
+  // A new term has begun. If lease renewals were interrupted shortly before, treat this election as the end of an
+  // outage. Allow detection_time() between the two events, because this member may need that long to notice that its
+  // leader is lost.
   if (interrupted_at_ && time_ - *interrupted_at_ <= detection_time()) outage_end_ = time_;
 }
 

@@ -2,9 +2,9 @@
 // lease, as far as this member can tell. It stops while there is no leader, while the log is full, while entries are
 // waiting but none is applied, and across a jump of the member's clock.
 //
-// It also records when the last outage ended, because leases then get their full TTL again. An outage means that the
-// clock was stopped for more than half an election timeout, and that an election followed. A leadership transfer, or an
-// election that succeeds at the first attempt, is too short to count as one.
+// It also records when the last outage ended, because leases then get their full TTL again. An outage is a stop of more
+// than half an election timeout, followed by an election. A quick change of leader, such as a leadership transfer, is
+// not an outage.
 //
 // The Lessor owns this object. It does no I/O and knows nothing about individual leases.
 #pragma once

@@ -11,9 +11,9 @@ namespace {
 // The limit on the number of leases that the Lessor processes in one batch. It also bounds how many leases one
 // kv::MarkLeases or kv::CheckpointLeases command writes to the store.
 constexpr std::size_t looks_max = 2'000;
-// A cluster outage normally gives every lease its full TTL again, so repeated outages could keep a lease alive forever.
-// To prevent that, outages stop extending a lease that has not been renewed for this many TTLs while the cluster was
-// working.
+// A lease counts as abandoned once the cluster has worked for this many TTLs without seeing a renewal. Other leases get
+// their full TTL back after an outage, but abandoned ones do not. Otherwise repeated outages could keep them alive
+// forever.
 constexpr int abandoned_after_ttls = 2;
 // The burst size of the rate limit on revoking expired leases. After an idle time, at most this duration's worth of
 // revokes is proposed at once.
@@ -61,8 +61,8 @@ void Lessor::schedule(kv::LeaseId id, Count& count, Time next) {
     count.place = queue_.emplace_hint(queue_.end(), next, id);
     return;
   }
-  // Reuse the set's node, with the end as the position hint. Most renewals move their lease to the end of the queue,
-  // which then needs no search and no allocation.
+  // Move the lease within `queue_` by reusing its node, which avoids an allocation. A renewed lease usually sorts last,
+  // so the hint also avoids a search.
   auto node = queue_.extract(*count.place);
   node.value().first = next;
   count.place = queue_.insert(queue_.end(), std::move(node));
@@ -78,9 +78,8 @@ void Lessor::forget(kv::LeaseId id) {
 void Lessor::set_count(kv::LeaseId id, const Count& fresh) {
   Count& count = counts_[id];
   count = {fresh.countdown, fresh.renewed_at, fresh.ttl_seconds, fresh.is_inherited, count.place, count.queued_for};
-  // `queue_` orders the leases by the time of their next expiry check, and moving a lease at every renewal would be
-  // costly. An early check is harmless, because it only reschedules the lease. So keep the scheduled check if it is at
-  // least halfway to the new due time (`mark_time`). A live client renews again before then.
+  // Avoid reordering `queue_` at every renewal. The lease is next due for a check at `mark_time`, but an earlier check
+  // does no harm. So keep the existing queue entry unless it is too late, or lies in the first half of the wait.
   const Time mark_time = mark_time_of(count);
   const Time half_time = clock_.now() + (mark_time - clock_.now()) / 2;
   if (!count.place || count.queued_for < half_time || count.queued_for > mark_time) schedule(id, count, mark_time);
@@ -148,9 +147,8 @@ void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseC
     const Countdown checkpoint{clock_.now(), lease.remaining_seconds};
     if (change.kind == kv::LeaseChange::Kind::checkpointed && checkpoint.deadline() < count.countdown.deadline()) {
       count.countdown = checkpoint;
-      // The remaining TTL that was just adopted from the log may be out of date, because a cluster outage since then
-      // extends all leases. Schedule the lease for the next take_commands(), in which a leader recomputes that TTL and
-      // writes it to the log.
+      // The TTL from the log does not include any extension that the lease has since received for an outage. Check the
+      // lease again at once, so that a leader writes the corrected TTL to the log.
       schedule(change.id, count, clock_.now());
     }
   }
@@ -174,8 +172,8 @@ std::vector<kv::Command> Lessor::take_commands(const kv::LeaseTable& leases) {
     const kv::Lease& lease = entry->lease;
     const Time end = end_of(count);
     if (lease.mark == 0) {
-      // Expiring a lease or logging its remaining TTL takes two commands, and kv::MarkLeases comes first. If a renewal
-      // is applied between the two, it clears the lease's mark and the second command has no effect.
+      // When the lease is due, first propose kv::MarkLeases, which sets `lease.mark`. A later call then proposes the
+      // revocation or the TTL checkpoint. A renewal in between resets `lease.mark`, which voids that second command.
       const Time mark_time = mark_time_of(count);
       const bool is_due = now >= mark_time;
       if (is_due) marks.ids.push_back(id);

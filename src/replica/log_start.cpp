@@ -17,15 +17,15 @@ core::LogStart take_log_start(log::RecoveredLog& recovered) {
 bool is_log_behind_snapshot(const log::RecoveredLog& recovered, core::Index applied,
                             const std::optional<core::TermRun>& installed) {
   if (!installed || applied != installed->first) return false;
-  // If entries are missing between the store's applied index and the log's first entry, a repair has reset the log to a
-  // later position. The log is then ahead of the installed snapshot.
+  // If the log starts beyond the store's next entry, a repair has reset it since the snapshot was installed. Such a log
+  // is newer than the snapshot and must be kept.
   if (recovered.first_index > applied.next()) return false;
   return recovered.last_index < installed->first || recovered.terms.term_at(installed->first) != installed->term;
 }
 
 log::LogAppend begin_behind_snapshot(log::RecoveredLog& recovered, core::TermRun end, std::uint64_t token) {
-  // Installing the snapshot raised this member's current term to the snapshot's, but the crash may have lost that
-  // write. A term that was never persisted cannot have a vote, so restore the term with an empty vote.
+  // A crash during a snapshot installation can leave the persisted term below the snapshot's term. Raise it now. An
+  // empty vote is correct, because a member never votes in a term that it has not persisted.
   if (recovered.hard_state.term < end.term) recovered.hard_state = {end.term, core::NodeId{}};
   recovered.first_index = end.first.next();
   recovered.last_index = end.first;

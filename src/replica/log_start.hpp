@@ -18,8 +18,8 @@ namespace whitewater::replica {
 [[nodiscard]] bool is_log_behind_snapshot(const log::RecoveredLog& recovered, core::Index applied,
                                           const std::optional<core::TermRun>& installed);
 
-// Returns the log write, identified by `token`, that resets the log to continue after the snapshot that ends at `end`.
-// It also updates `recovered` to the state after that write.
+// Returns a log write that discards all entries and makes the log continue after a snapshot. `end` is the snapshot's
+// last entry, and `token` identifies the write. The function also updates `recovered` to match.
 [[nodiscard]] log::LogAppend begin_behind_snapshot(log::RecoveredLog& recovered, core::TermRun end,
                                                    std::uint64_t token);
 

@@ -76,8 +76,8 @@ void MemberFsm::count_leases() {
   lessor_.on_time(replica_.now(), raft_state_of(replica_.node(), store.applied_index()));
   const std::vector<kv::LeaseChange> changes = store.take_lease_changes();
   for (const kv::LeaseChange& change : changes) count(change, replica_.is_leader(), counters_);
-  // Give every lease its full TTL again when this cluster starts to serve clients after being a standby or being fenced
-  // off from them. Clients could not renew their leases here during that time.
+  // Clients cannot renew leases while this cluster is a standby, or while a standby has blocked its writes. When that
+  // state ends, give every lease its full TTL again.
   const bool has_thawed = std::exchange(is_frozen_, store.standby().is_frozen()) && !is_frozen_;
   if (std::exchange(counted_store_, &store) == &store && !has_thawed) {
     lessor_.on_changes(store.leases(), changes);
@@ -312,9 +312,8 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
   const LogPressure pressure = pressure_of(log);
   const bool is_behind = replica_.store().durable_applied_index() < replica_.store().applied_index();
   const bool is_log_long = log.segments - log.segments_free > flush_above_segments || pressure != LogPressure::low;
-  // Flush soon after applying a kv::ClosePeers command, which sets whether members refuse plaintext connections from
-  // each other. The store on disk must record that setting, because it decides whether an earlier version may start on
-  // this data.
+  // Flush promptly after a kv::ClosePeers command, which sets whether members must use TLS. An older Whitewater version
+  // checks this setting in the store on disk, and may start only if TLS is not required.
   const bool lacks_closure = replica_.store().durable_applied_index() < replica_.store().closure_index();
   const bool wants_flush = is_log_long || lacks_closure || log.damaged_upto > released_;
   if (is_behind && wants_flush && volume.free_bytes >= flush_bytes_min) {

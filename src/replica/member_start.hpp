@@ -15,8 +15,8 @@ namespace whitewater::replica {
 struct StoredState {
   core::Index applied;
   core::Configuration configuration;
-  // Set only if the store is damaged, to the log index up to which that store had applied entries. `configuration` is
-  // then the one at this index, which may be lower than `applied`; see core::NodeStart.
+  // If the store is damaged, this is its real applied index, which can be lower than `applied`. `configuration` then
+  // belongs to this index. See core::NodeStart.
   std::optional<core::Index> damaged_at;
   std::vector<core::Acknowledged> acknowledged;
   std::optional<core::MissingEntry> missing;
@@ -42,10 +42,9 @@ struct StoredState {
 [[nodiscard]] core::Lineage lineage_at_start(const core::NodeStart& start, core::NodeId self);
 [[nodiscard]] core::EntryId end_of(const log::RecoveredLog& recovered);
 
-// Returns whether the state file that records a committed entry missing from this member's log should be updated to
-// `missing`. An entry that this member had acknowledged is always saved, because its disk has lost data. Any other
-// entry is saved only during the startup handshakes, while `is_introduced` is false. A running member lacks such
-// entries whenever it lags a little.
+// Returns whether `missing`, a committed entry that this member's log lacks, should be recorded on disk. If this member
+// had acknowledged the entry, its disk has lost data, so the result is true. Other entries are recorded only during
+// startup (`is_introduced` is false). Later they merely indicate normal replication lag.
 [[nodiscard]] bool is_worth_noting(const std::optional<core::MissingEntry>& missing, bool is_introduced);
 
 }  // namespace whitewater::replica

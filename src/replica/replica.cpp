@@ -116,8 +116,8 @@ base::Result<Ticket> Replica::add_proposal(base::Instant now, PendingProposal pr
   return ticket;
 }
 
-// Marks the writes with these tickets as cancelled. A ticket is a write's original sequence number, so a lookup
-// normally finds the write. A retried write has a new sequence number, and is found by scanning all pending proposals.
+// Marks the writes with these tickets as cancelled. Most are in `pending_` under their ticket. A retried write is
+// stored under a new key, so finding it takes a scan of `pending_`.
 void Replica::on_cancelled(std::vector<Ticket> tickets) {
   std::erase_if(tickets, [this](Ticket ticket) {
     PendingProposal* proposal = pending_.find(ticket);
@@ -248,10 +248,9 @@ void Replica::on_damage_found(base::Instant now, const std::string& sentence) {
 
 // Switches to serving only reads, because the cluster's only store is damaged and cannot apply further entries.
 //
-// Linearizable reads may ignore the unapplied entries only if no client was told that one of them succeeded. This
-// process responds only after applying an entry, but an earlier process or a former member may have responded. That is
-// ruled out if the store has applied an entry of the current term and the latest configuration, because every later
-// entry was then handled by this process alone.
+// Linearizable reads stay possible if the store contains every write that was acknowledged to a client. That is certain
+// once it has applied the latest configuration and an entry of the current term. Only this process can have
+// acknowledged later entries, and it does so only after applying them.
 void Replica::become_read_only(const std::string& damage) {
   store_->note_damage(damage);
   is_read_only_ = true;
@@ -591,9 +590,9 @@ void Replica::answer_applied(const core::Entry& entry, kv::Applied applied) {
   pending_.finish(entry.request.sequence);
   if (connection <= settled_connection_) return;
   settled_connection_ = connection;
-  // This entry is the first applied proposal that was forwarded over a new connection to the leader. Whatever the same
-  // leader received over older connections precedes it in the log, and has been applied. So proposals that were sent
-  // over those connections and are still pending were lost.
+  // This is the first proposal to be applied since the connection to the leader was re-established. The leader appends
+  // proposals in order, so all that it received before the reconnect are applied by now. Any that are still pending
+  // were lost, and can be retried.
   propose_lost_again([&](const PendingProposal& earlier) {
     return earlier.proposed_term == entry.term && earlier.connection < connection;
   });

@@ -115,10 +115,9 @@ struct StallCounters {
 
 // One member's Raft node, store and pending client requests.
 //
-// Every input carries the current time, so the first input after a pause of the process or a jump of its clock detects
-// the gap. A leader then drops its read lease, and a follower restarts the period in which it has promised its leader
-// not to vote. Otherwise the follower could help to elect a new leader while the old one still serves reads under its
-// lease.
+// Every input carries the current time, so the replica notices when its process was paused or its clock jumped. Leader
+// leases cannot be trusted across such a jump. A leader therefore drops its read lease. A follower restarts the timer
+// during which it refuses to vote, because its leader's lease may still be valid.
 class Replica {
  public:
   Replica(ReplicaOptions options, core::NodeStart start, std::unique_ptr<kv::Store> store);
@@ -173,9 +172,9 @@ class Replica {
   void on_fetched(base::Instant now, core::Fetched fetched);
   // Reports that the damage found in the cluster's only store (is_alone()) has turned out to be a transient error.
   void on_damage_refuted() { node_.set_lone_damage(false); }
-  // Runs `work` unless the store is known to be damaged. If `work` finds damage, the replica stops using the store, but
-  // the member keeps running. If this store is the cluster's only copy, the member keeps serving reads from it; see
-  // is_read_only().
+  // Runs `work` unless the store is known to be damaged, and catches any kv::StoreDamage that it throws. After such an
+  // exception the replica stops using the store. If no other member has the data, the replica becomes read-only instead
+  // (see is_read_only()).
   template <class Work>
   void use_store(Work&& work) {
     if (node_.is_store_damaged() || is_read_only_) return;
@@ -220,9 +219,9 @@ class Replica {
   // Returns true if the last take_effects() deferred applying entries. The caller should then call take_effects() again
   // without yielding to other tasks.
   [[nodiscard]] bool is_apply_put_off() const { return is_apply_put_off_; }
-  // Returns the index up to which the log may discard entries. It covers only entries that this member has durably
-  // applied. `pressure` determines whether entries are also kept for lagging members, which otherwise get a snapshot.
-  // One extra entry is kept, so that the first needed entry has a known predecessor.
+  // Returns the index up to which the log may discard entries. The result is below the store's durable applied index.
+  // Depending on `pressure`, the log also keeps entries for lagging members, to spare them a snapshot. One extra entry
+  // is kept, so that the term before the first needed entry stays known.
   [[nodiscard]] core::Index releasable(LogPressure pressure = LogPressure::low) const;
   // Returns true if this member is the leader and keeps log entries only because a responsive follower still needs
   // them.
@@ -274,9 +273,9 @@ class Replica {
   };
   struct ConfirmedReads {
     core::Index index;
-    // The term of the leader that supplied the read index `index`. A new leader may discard the entry at that index. So
-    // `reads` may also be served once an entry of a later term is applied, because everything committed in this term
-    // precedes it.
+    // The term of the leader that supplied the read index. After a leader change, the log may never reach `index`. The
+    // reads are therefore also served once an entry of a later term is applied. By then, everything committed in `term`
+    // has been applied.
     core::Term term;
     std::vector<WaitingRead> reads;
   };
@@ -355,14 +354,15 @@ class Replica {
   core::Term applied_term_;       // The term of the last applied entry.
   core::NodeId forwarded_to_;     // The leader to which a proposal was last forwarded.
   std::uint64_t connection_ = 0;  // A counter that increases with each new connection to `forwarded_to_`.
-  // The value of `connection_` with which the last applied proposal of this member was forwarded to the leader.
-  // Proposals that were lost on earlier connections to the leader have already been retried.
+  // The newest connection to the leader (a value of `connection_`) that has delivered a proposal that is now applied.
+  // It ensures that the search for lost proposals runs only once per reconnect.
   std::uint64_t settled_connection_ = 0;
   // The proposals that wait for a leader, in arrival order. They are proposed as soon as one is known.
   std::deque<Ticket> held_;
   // The proposals that the leader refused as too_many_requests. They are retried at the next tick.
   std::vector<Ticket> put_off_;
-  // The leader's own entries that wait for its disk and for a quorum. These two queues only serve to record StageTimes.
+  // These queues are used only for latency metrics (StageTimes). They list the entries that this leader has proposed
+  // and that are not yet on its disk, or not yet on a quorum.
   std::deque<AwaitedEntry> awaiting_disk_;
   std::deque<AwaitedEntry> awaiting_quorum_;
   std::uint64_t proposals_failed_ = 0;

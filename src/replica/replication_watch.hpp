@@ -24,8 +24,8 @@ class ReplicationWatch {
   // The highest index that a majority has held in this term. It is tracked here because Node::replicated_index() drops
   // when a follower reconnects.
   core::Index replicated_;
-  // How long this leader has been unable to replicate new entries to a majority. It is reset whenever the other voters
-  // would be unable to elect a working leader, because resigning would not help then.
+  // How long this leader has been unable to replicate new entries to a majority. If this grows too long, the leader
+  // steps down. The count restarts while the other voters could not elect a working replacement.
   base::Duration stalled_{0};
 };
 

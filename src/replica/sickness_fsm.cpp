@@ -24,8 +24,8 @@ constexpr int fresh_heartbeats = 4 * calm_heartbeats;
 // A peer counts as silent only after this many unanswered health reports. They are sent only while this process runs,
 // so a stall of this process does not make its peers look silent.
 constexpr std::uint64_t silent_rounds_min = 8;
-// The baseline round-trip time to a peer rises by the elapsed time divided by this value, which is 1 ms per minute. So
-// a permanently longer route gradually becomes the baseline.
+// The baseline round-trip time to a peer drifts upwards by 1/`ageing_divisor` of the elapsed time, or 1 ms per minute.
+// This lets the baseline adapt to a permanently slower route.
 constexpr int ageing_divisor = 60'000;
 // The following durations are multiples of the election timeout.
 constexpr int recovery_timeouts = 5;
@@ -56,8 +56,8 @@ void SicknessFsm::on_tick(base::Instant now, const core::Configuration& configur
 }
 
 base::Duration SicknessFsm::round_pause(const OwnState& own) const {
-  // Vary the interval between health reports, whose responses measure each peer's round-trip time. At a fixed interval,
-  // they could always reach a CPU-throttled peer just while it runs, and its slowness would go unnoticed.
+  // Add jitter to the interval between health reports, which also measure round-trip times. A fixed interval could fall
+  // into step with a peer's CPU throttling, and never hit the periods in which the peer is paused.
   const base::Duration calm = calm_heartbeats * heartbeat_interval_ - static_cast<int>(round_ % 4) * margin();
   return is_suspicious(own) ? heartbeat_interval_ / 2 : calm;
 }
@@ -159,8 +159,8 @@ bool SicknessFsm::is_suspicious(const OwnState& own) const {
   });
 }
 
-// Returns the peers whose round-trip delay is much longer than that of the fastest peers that form a majority with this
-// member.
+// Returns the peers that respond unusually slowly. A peer qualifies only if a majority of the cluster, counting this
+// member, responds much faster.
 std::vector<core::NodeId> SicknessFsm::find_late(const core::Configuration& configuration) const {
   std::vector<core::NodeId> late;
   for (const auto& [id, peer] : peers_) {
@@ -204,8 +204,8 @@ Symptom SicknessFsm::find_cause(const core::Configuration& configuration, const 
   return is_worst(own.lag, &core::Pulse::lag_ms) ? Symptom::behind : Symptom::none;
 }
 
-// Returns this member's symptom, given that `leader` responds slowly to it. If a majority follows that leader without
-// finding it slow, the problem is this member's link. Otherwise the result is `none`.
+// Call this if round trips to `leader` are slow. If a majority follows that leader and finds it responsive, the fault
+// is in this member's link, and the result is `slow_link` or `cut_off`. Otherwise the result is `none`.
 Symptom SicknessFsm::judge_link_to_leader(const core::Configuration& configuration, core::NodeId leader) const {
   const auto is_content = [&](core::NodeId id) {
     if (id == self_ || id == leader) return id == leader;
@@ -227,8 +227,8 @@ void SicknessFsm::take_cause(Symptom cause) {
     if (!base::row_of(symptom_).lingers || lasted >= recovery_timeouts * election_timeout_) symptom_ = cause;
     return;
   }
-  // Most problems must last 1.5 election timeouts before they become this member's official state (`symptom_`). A
-  // partition from the majority does so at once, because detecting it has already taken an election timeout.
+  // Most problems are reported in `symptom_` only after they have lasted 1.5 election timeouts. A partition from the
+  // majority is reported at once, because detecting it has already taken an election timeout.
   const bool is_alone = cause == Symptom::cut_off && late_.empty();
   if (is_alone || symptom_ != Symptom::none || cause == Symptom::entries_lost || lasted >= election_timeout_ * 3 / 2)
     symptom_ = cause;
@@ -287,9 +287,9 @@ std::vector<std::set<core::NodeId>> SicknessFsm::successors(base::Instant now) c
   return {preferred, healthy};
 }
 
-// Records a change of leader. A slow leader transfers its leadership, with an exponential backoff between such
-// transfers. Every member advances its own backoff when a slow leader is replaced, so that the backoff keeps growing if
-// each new leader becomes slow in turn.
+// Records a change of leader. If the old leader was slow, this member counts the change as a leadership transfer and
+// extends its backoff for such transfers. Otherwise each new leader would start without a backoff, and the leadership
+// could circulate rapidly.
 void SicknessFsm::note_leader(core::NodeId leader) {
   if (leader.is_zero() || leader == leader_) return;
   if (symptom_of(std::exchange(leader_, leader)) == Symptom::slow) on_hand_over(now_);

@@ -50,7 +50,7 @@ class SicknessFsm {
   // while any member runs a version that sends no health reports.
   void stop();
 
-  // Returns when the next health reports (pulses) are due, or nullopt if there are no peers to monitor.
+  // Returns the time at which the next health reports are due, or nullopt if there are no peers to monitor.
   [[nodiscard]] std::optional<base::Instant> next_round() const {
     return peers_.empty() ? std::nullopt : std::optional(round_sent_ + round_pause_);
   }
@@ -59,7 +59,7 @@ class SicknessFsm {
   // first set holds the healthy members in the preferred zone, and the second, as a fallback, all healthy members. The
   // result is empty if no transfer is due.
   [[nodiscard]] std::vector<std::set<core::NodeId>> successors(base::Instant now) const;
-  // Records that a leader has started a leadership transfer because it was slow. The next such transfer must wait for a
+  // Records that a slow leader has started to transfer its leadership. The next transfer for slowness must wait for a
   // backoff period.
   void on_hand_over(base::Instant now);
 
@@ -105,7 +105,8 @@ class SicknessFsm {
   [[nodiscard]] std::vector<core::NodeId> find_late(const core::Configuration& configuration) const;
   [[nodiscard]] base::Symptom find_cause(const core::Configuration& configuration, const OwnState& own) const;
   [[nodiscard]] base::Symptom judge_link_to_leader(const core::Configuration& configuration, core::NodeId leader) const;
-  // Returns true if `holds` is true for the latest health reports of a majority that does not include this member.
+  // Evaluates the predicate `holds` on each peer's latest health report. Returns true if the matching peers form a
+  // majority without this member.
   template <class Predicate>
   [[nodiscard]] bool does_majority_say(const core::Configuration& configuration, Predicate holds) const;
   void take_cause(base::Symptom cause);

@@ -1,6 +1,6 @@
-// Keeps a leader from discarding the log entries that a member needs after the snapshot it is receiving. The snapshot
-// is sent faster as the log fills, and the log may grow beyond its size budget. docs/decisions/0007 gives the reasons.
-// These functions do no I/O.
+// After receiving a snapshot, a follower needs the log entries that were written during the transfer. These functions
+// help the leader to keep those entries. They speed up the transfer as the log fills, and let the log exceed its size
+// budget (docs/decisions/0007). They do no I/O.
 #pragma once
 
 #include <cstdint>

@@ -13,7 +13,7 @@ struct StageTimes {
   base::Instant accepted;  // When the request was read from the client.
   base::Instant proposed;  // When the request was handed to the Raft core, or forwarded to the leader.
   std::optional<base::Instant> log_written{};  // When the entry became durable in this member's log.
-  // When enough followers had acknowledged the entry to form a quorum with this member.
+  // The time at which the followers' acknowledgements, together with this member, formed a quorum for the entry.
   std::optional<base::Instant> replicated;
   std::optional<base::Instant> committed;  // When this member knew the entry to be committed.
 };
