@@ -18,8 +18,8 @@ constexpr base::Duration dial_timeout = base::milliseconds(1500);
 constexpr base::Duration idle_time_max = base::seconds(5);
 // A connection is not reused after this age, so that a new handshake checks the certificates' validity dates again.
 constexpr base::Duration connection_age_max = base::seconds(60);
-// If a call fails after waiting at least `silence_min` on an open connection, the path may drop large packets. Calls to that
-// member then use small TCP segments for `small_segments_time`.
+// If a peer accepts a connection but a request then gets no response for `silence_min`, the network may be dropping
+// large packets. As a workaround, requests to that peer use small TCP segments for `small_segments_time`.
 constexpr base::Duration silence_min = base::seconds(1);
 constexpr base::Duration small_segments_time = base::seconds(60);
 constexpr base::Duration retry_pause = base::milliseconds(50);
@@ -124,8 +124,8 @@ net::Awaitable<Answer> Client::call(Kind kind, core::Member member, std::string 
   }
   Answer answer = Errc::cancelled;
   {
-    // The timeout is recorded in a scope guard, because a caller with its own deadline cancels this coroutine, and the
-    // co_await below then throws.
+    // If the member stays silent, note that in `timed_out_`, so that later requests use small TCP segments. A scope
+    // guard does this because the co_await below throws if the caller cancels the request.
     const boost::scope::scope_exit note_silence([&, began = net::now()] {
       if (!answer && connection.dialed.stream && net::now() - began >= silence_min) timed_out_[member.id] = net::now();
     });
