@@ -50,8 +50,8 @@ class Client {
 
   // Sends `request` to `member` and returns the response. An empty request only checks that the member supports `kind`.
   //
-  // The timeout `limit` starts after name resolution. If DNS is down, the resolver falls back to the last known address
-  // only after its own timeout, which could otherwise use up all of `limit`.
+  // The timeout `limit` starts only after name resolution. If DNS is down, the resolver needs time to fall back to the
+  // last known address. That delay alone could use up all of `limit`.
   net::Awaitable<Answer> call(Kind kind, core::Member member, std::string request,
                               base::Duration limit = call_time_max);
   // Sends `request` to the leader, which may be this member. Fails with no_leader if none is known. It retries while
@@ -69,7 +69,7 @@ class Client {
 
  private:
   struct Connection {
-    // The handshake message of this connection. The peer authorizes every request on the connection by it.
+    // The handshake message that opened this connection. The peer uses it to authorize every request on the connection.
     net::Hello hello;
     std::vector<net::Endpoint> endpoints{};
     net::Segments segments = net::Segments::usual;
