@@ -43,9 +43,12 @@ class Admission {
   [[nodiscard]] bool is_flooded() const {
     return count_ > flood_requests_min + flood_requests_per_flow * turns_.flow_count();
   }
-  // Call this for every client request, read or write, while some client has many requests waiting (is_flooded()). If
-  // the client `flow` has none waiting, it is a low-volume client. The limit on requests in flight is then lowered.
-  // That shortens the backlog in the Raft log, behind which this client's requests would have to wait.
+  // Protects low-volume clients while another client floods this member. Call it for every request while is_flooded()
+  // is true.
+  //
+  // A client (`flow`) with no queued requests counts as low-volume. Its request lowers the limit on requests in flight
+  // for all clients. The flood then waits in this fair queue instead of in the Raft log, where nobody could overtake
+  // it.
   void on_call(base::Flow flow, base::Instant now) {
     if (!turns_.has_flow(flow)) window_.on_modest_client(now);
   }
@@ -108,8 +111,8 @@ class Admission {
   }
 
   replica::AdmissionWindow window_;
-  // The size in bytes of all requests in flight, as of the last time that take() admitted a request while the limit
-  // `window_.size()` was not yet reached. One large request can push this value above the limit.
+  // The bytes in flight just after take() last admitted a request within the limit `window_.size()`. The limit is
+  // checked before a request is added, so one large request can push this value above it.
   std::size_t filled_to_ = 0;
   base::SharedCount count_;
   base::FairQueue turns_{turn_cost};

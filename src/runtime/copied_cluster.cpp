@@ -63,8 +63,8 @@ core::Configuration CopiedCluster::configuration(const core::Configuration& orig
 }
 
 core::Entry CopiedCluster::entry(core::Entry original) const {
-  // Clear the id of the client request that proposed the entry. That request was made to the original cluster, so
-  // nobody waits for it in the copy.
+  // Clear the id of the client request that proposed the entry. The entry is being copied to a new cluster, where no
+  // client waits for its result.
   original.request = {};
   if (original.type != core::EntryType::configuration) return original;
   const auto decoded = core::decode_configuration(original.payload.view());

@@ -1,7 +1,9 @@
-// CopiedCluster computes the new ids and addresses for copies of a cluster's members that are to form a separate
-// cluster with the same log and keys. Every copy computes the same new ids. The copies therefore continue as the
-// original cluster would after a crash of all its members: every entry that a majority of them holds is kept. The class
-// does no I/O; copied_data.hpp rewrites the data directory.
+// Copies of a cluster's data directories can be started as a separate cluster. CopiedCluster computes the new cluster
+// id, member ids and addresses for them.
+//
+// Every copy computes the same ids, so the copies recognize each other and keep their Raft logs. To Raft, this looks
+// like a restart of all members: every entry that a majority holds is kept. The class does no I/O; copied_data.hpp
+// rewrites the data directory.
 #pragma once
 
 #include <optional>

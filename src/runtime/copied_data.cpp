@@ -63,9 +63,11 @@ bool finish_renaming(log::DataDir& directory) {
   }
   move_log_in(directory, new_log_dir(directory));
   directory.become(base::NodeId(node), base::ClusterId(cluster));
-  // Delete what this member knows about the cluster that its data was copied from. Do so before removing the file
-  // `plan_name`, because a restart runs this function again only while that file exists. In the other order, a crash
-  // could leave the member waiting for entries that only the original cluster has.
+  // This member's data was copied from another cluster. Delete the saved log positions of that cluster, or the member
+  // could wait forever for entries that only that cluster has.
+  //
+  // Remove the progress file `plan_name` only afterwards. While that file exists, a restart after a crash repeats these
+  // steps.
   MemberNotes(directory.path()).forget_members();
   remove_whole(directory.path(), plan_name);
   fs::remove_all(new_log_dir(directory));

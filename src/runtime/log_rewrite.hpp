@@ -23,7 +23,10 @@ struct NoRoomForLog : base::FatalError {
 // in `options`.
 //
 // `spare_slots` lists old segment files whose entries are not needed. They are truncated first if the volume is short
-// of space. If a crash leaves a mix of old and new files, earlier Whitewater versions refuse to start.
+// of space.
+//
+// A crash during the rewrite can leave a mix of old and new segment files, which finish_log_rewrite() resolves at the
+// next start. Earlier Whitewater versions cannot do that, and refuse to start on such a mix.
 void rewrite_log(const log::DataDir& directory, log::LogOptions options, core::HardState hard_state, core::TermRun base,
                  const std::deque<core::Entry>& entries, base::LogSink& sink,
                  const std::vector<log::Slot>& spare_slots = {});

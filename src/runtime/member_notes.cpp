@@ -141,8 +141,9 @@ std::function<bool()> MemberNotes::begin_storing(std::vector<core::Acknowledged>
 }
 
 void MemberNotes::end_storing(bool is_written) {
-  // After a failed write, the content of the state files `acknowledged` and `lineage` is unknown. `is_store_failed_`
-  // then keeps the background check for disk damage (the scrub) from verifying them, until a later write succeeds.
+  // Adopt the new values even if writing them to disk has failed. In that case the files' content is unknown, so
+  // `is_store_failed_` makes the next begin_storing() write both files again. It also keeps the scrub from reporting
+  // the files as damaged.
   std::tie(acknowledged_, lineage_) = std::move(being_stored_.value());
   is_store_failed_ = !is_written;
   being_stored_.reset();

@@ -21,8 +21,8 @@
 
 namespace whitewater::runtime {
 
-// The location at which a member runs with this data. It includes the Kubernetes namespace, because the same pod names
-// refer to different pods in another namespace.
+// The host and Kubernetes namespace in which a member's data directory was last used. The namespace matters because
+// pods in different namespaces can have the same name.
 struct Place {
   std::string name_space;  // The Kubernetes namespace, or empty if it is unknown or there is none.
   std::string host;        // The host name or address at which the member was reachable.
@@ -44,7 +44,8 @@ struct ClosureNote {
 };
 
 struct LineageNote {
-  // The cluster to whose Raft log `lineage` refers. The data directory may have moved to another cluster since.
+  // The id of the cluster that this member belonged to when it saved `lineage`. The saved value is ignored if the
+  // member now belongs to another cluster.
   base::ClusterId cluster{};
   core::Lineage lineage{};
   bool operator==(const LineageNote&) const = default;
@@ -89,9 +90,8 @@ class MemberNotes {
   // end_storing().
   [[nodiscard]] std::function<bool()> begin_storing(std::vector<core::Acknowledged> acknowledged, LineageNote lineage);
   void end_storing(bool is_written);
-  // Deletes the state files that describe the cluster's Raft log: how far each member has acknowledged it, which
-  // committed entry this member lacks, and the summary of its terms. It is called when this member's data no longer
-  // belongs to that cluster.
+  // Deletes the state files `acknowledged`, `missing` and `lineage`. Call this when the member's data moves to a new
+  // cluster, because these files refer to positions in the old cluster's Raft log.
   void forget_members();
 
  private:

@@ -127,9 +127,9 @@ void StoreSlots::read_record() {
 
 // Finds the store's directory when `store.current`, the file that names it, is lost or damaged.
 //
-// That file also records that the store came from a snapshot, and this fact cannot be recovered. If a crash happened
-// right after a snapshot was installed, the log still ends before the store's last entry. The server then mistakes that
-// harmless state for a log that has lost entries, and may refuse to start.
+// The position of the last installed snapshot is lost with that file. This matters only after a crash during a
+// snapshot's installation, which leaves the store ahead of the Raft log. Without the position, the server concludes
+// that the log has lost entries, and may refuse to start.
 void StoreSlots::do_without_record(const std::string& problem) {
   const auto folders = folders_with_files(data_dir_);
   if (folders.size() != 1) {

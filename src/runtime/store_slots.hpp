@@ -2,9 +2,9 @@
 // directory next to the old one. Writing the new directory's name to the file `store.current` commits the switch, and
 // the old store is the valid one until that file is durable.
 //
-// The log is reset to continue after the snapshot only once the switch is committed. After a crash in between, the log
-// ends before the store's last entry, just like a log that has lost entries. `store.current` also holds the snapshot's
-// last index and term, so that the next start can tell the two cases apart.
+// After the switch, the Raft log is reset so that it continues after the snapshot. A crash between these two steps
+// leaves the store ahead of the log. A log that has lost entries looks the same. To tell the two cases apart,
+// `store.current` also holds the snapshot's last index and term.
 //
 // If `store.current` is lost or damaged and only one directory contains files, that directory is the store. This is
 // safe because a replaced directory is removed only after the switch is durable.
