@@ -44,7 +44,8 @@ struct Condition {
     bool is_of_this_pod;
   };
   std::optional<Removed> removed;  // Set once this member has been removed from its cluster.
-  // The number of requests whose response is waiting for the removal of this member.
+  // The number of client requests that have asked this member to leave its cluster, and now wait for the removal to
+  // complete. The shutdown keeps their connections open, so that they get a response.
   std::size_t waiting_for_own_removal = 0;
   bool is_orphaned = false;  // True if this member was waiting to be added to a cluster that no longer exists.
   // If not empty, explains that this member does not start because its data belongs to another deployment.

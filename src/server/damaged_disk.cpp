@@ -101,7 +101,7 @@ bool try_log(Disk& disk, core::Index keep_from, const options::Options& options,
 }
 
 // Returns true if this member is the only member of its cluster. On a damaged disk, the Raft configuration may be lost
-// or outdated. So this also counts the members whose acknowledged log positions are saved in the data directory.
+// or outdated. The function therefore also checks the state file `acknowledged`, which has one line for each member.
 bool is_alone(const Disk& disk, const options::Options& options) {
   core::Configuration configuration = disk.damaged_log ? disk.damaged_log->salvage.survey().configuration
                                                        : configuration_in(disk.store->configuration());
@@ -151,9 +151,9 @@ void open_log(Disk& disk, const options::Options& options, const kv::RocksdbOpti
   const log::DataDir& directory = disk.identity->directory();
   if (!directory.identity_damage().empty())
     return do_without_log(disk, directory.identity_damage(), base::ExitCode::corrupt);
-  // Choose `keep_from`, the first log entry to load into memory. That is normally the first entry that the store has
-  // not applied. If the store is lost, that would load the whole log, which may not fit, so start after this member's
-  // last saved log position instead.
+  // Choose `keep_from`, the first log entry to load into memory. It is normally the first entry that the store has not
+  // applied. A lost store has applied nothing, and the whole log may not fit into memory. So without a store, start
+  // after the log position that this member last saved in a state file.
   const core::EntryId noted = repair::own_note(disk.identity->node(), disk.notes->acknowledged());
   const bool may_lack_store = disk.damaged_store || (disk.stored.is_zero() && disk.slots->installed());
   const core::Index keep_from = (may_lack_store ? std::max(noted.index, disk.stored) : disk.stored).next();

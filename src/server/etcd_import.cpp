@@ -71,9 +71,9 @@ void import_etcd(const std::string& data_dir, base::LogSink& sink) {
   put_away_and_tell(data_dir, sink);
 }
 
-// Does the last step of an import from etcd: it renames etcd's data folder `member`, so that etcd cannot start on stale
-// data. The step is still due if the import crashed before it, or was done by an earlier Whitewater version that lacked
-// it.
+// Completes an import from etcd by renaming etcd's data folder `member`, so that etcd cannot start on stale data. The
+// folder is still in place if the import crashed just before the rename. Imports by earlier Whitewater versions also
+// left it in place.
 void finish_import(const std::string& data_dir, base::LogSink& sink) {
   const base::UniqueFd lock = backup::lock_folder(data_dir);
   if (!lock.is_open()) return;  // If the directory cannot be locked, the later attempt to open it reports the error.
@@ -91,9 +91,8 @@ void finish_import(const std::string& data_dir, base::LogSink& sink) {
     put_away_and_tell(data_dir, sink);
   } catch (const base::FatalError& error) {
     if (!log::has_been_member(data_dir)) throw;
-    // etcd's data folder could not be renamed, so an etcd that is started here would serve stale data. But this member
-    // has run with that folder in place before, because an earlier Whitewater version did the import. The risk is not
-    // new, so only warn.
+    // Renaming etcd's stale data folder has failed. Only warn, because this member has already been running with that
+    // folder in place: an earlier Whitewater version imported the data without renaming it.
     sink.warn("server", data_dir + "/member is stale, and an etcd that is started here would serve it: " +
                             error.what() + ". Move that folder away, and restart this member");
   }

@@ -11,8 +11,8 @@
 namespace whitewater::server {
 namespace {
 
-// How long the process waits at exit for a stalled log output. The wait after a fatal failure is shorter, because the
-// other threads keep running during it.
+// How long the process waits for its last log messages to be written, at a normal exit and after a fatal failure. The
+// second wait is shorter because the other threads of a failed process should not keep running for long.
 constexpr base::Duration last_lines_time = base::seconds(5);
 constexpr base::Duration failure_lines_time = base::seconds(1);
 
@@ -24,8 +24,8 @@ void print_assertion(const char* line) {
   (void)last_line_sink->flush(failure_lines_time);
 }
 
-// Flushes the log and calls the C++ runtime's terminate handler. That handler writes directly to stderr, so an alarm
-// kills the process if the write hangs.
+// Flushes the log and calls the C++ runtime's terminate handler. That handler writes to stderr, which blocks if nobody
+// reads the output. The alarm() call makes sure that the process dies after a second anyway.
 void end_by_bug() {
   (void)last_line_sink->flush(failure_lines_time);
   ::alarm(1);

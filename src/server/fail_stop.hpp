@@ -1,7 +1,8 @@
-// FailStop makes a member exit properly on a FatalError that no task can propagate. Normally a FatalError that escapes
-// a task cancels the other tasks, and is rethrown from the reactor once they have ended. That does not work for an
-// error from a posted handler, a timer or another thread, which have no task. Nor does it work for an error in the
-// middle of the replica's work, after which no task may run.
+// FailStop ends the process on a FatalError that cannot be handled by an orderly shutdown. Normally a FatalError
+// escapes from a task, the other tasks are cancelled, and the reactor rethrows the error. That is impossible in two
+// cases:
+// - The error is thrown outside any task: in a posted handler, a timer or another thread.
+// - The error interrupts an update of the replica. Its state is then inconsistent, so no other task may run.
 //
 // Those errors reach std::terminate. FailStop then logs the same message and exits with the same code, but runs no
 // destructors. For the data on disk this is a crash, which the data is designed to survive. main() owns the object, and

@@ -81,9 +81,9 @@ void begin_return(const Disk& disk, const std::string& archive, base::LogSink& s
   runtime::plan_return(data_dir_of(disk), archive);
 }
 
-// Continues a force-new-cluster that has just moved a removed member's data from its archive folder back into the data
-// directory. If the data is intact, this records on disk that the new cluster is to be formed from it. If not, it
-// writes a refusal for the operator. It does nothing if no data was moved back.
+// force-new-cluster can restore the archived data of a removed member into the data directory. This function runs the
+// step after that, and does nothing if no data was restored. If the data is intact, it records on disk that a new
+// cluster is to be formed from the data. Otherwise it writes an error message for the operator's command.
 void follow_return(const Disk& disk) {
   if (!runtime::is_returning(data_dir_of(disk))) return;
   if (disk.damaged_store || !holds_a_cluster(disk)) {
@@ -129,9 +129,9 @@ std::set<base::HostPort> addresses_of_others(const Peering& peering) {
   return addresses;
 }
 
-// Asks the peer at `address` whether its cluster has a leader, and if so stores the peer's name in `witness`. A member
-// outside the configuration has to ask, because no leader contacts it. A peer with a damaged store reports no members,
-// and does not count.
+// Asks the peer at `address` whether its cluster has a leader, and if so stores the peer's name in `witness`. A peer
+// with a damaged store is ignored, because it does not prove that the cluster still works. Such a peer is recognized by
+// the empty member list in its reply.
 net::Awaitable<void> ask_for_leader(Peering* peering, base::HostPort address, std::string* witness) {
   const runtime::Identity& identity = *peering->disk.identity;
   founding::PeerInfo self;
@@ -181,9 +181,9 @@ bool holds_data(const Peering& peering) {
   return peering.disk.damaged_log || (is_removed(peering.disk) && holds_entries(peering.disk));
 }
 
-// A member that rejoins after its removal first moves its old data into an archive folder. Returns that folder if this
-// member is still empty, so that force-new-cluster can use the old data. Otherwise, or if there is no such folder,
-// returns an empty string.
+// Returns the archive folder whose data force-new-cluster should use, or an empty string if there is none. A removed
+// member moves its old data into such a folder before it rejoins. The archive is used only while the member has
+// received no new data.
 std::string archive_to_force(const Peering& peering) {
   const bool is_empty = peering.member ? !holds_data(peering) : !holds_entries(peering.disk);
   return is_empty ? runtime::archive_of_removed(data_dir_of(peering.disk)) : "";

@@ -36,8 +36,8 @@ struct Peering;
 [[nodiscard]] std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options::Options& options,
                                                                      base::LogSink& sink);
 
-// Polls for a request from `whitewater force-new-cluster`. If the request is allowed, it ends the current run by
-// throwing DiskChanged, so that the member restarts as a new cluster. Otherwise it runs until it is cancelled.
+// Polls for a request from `whitewater force-new-cluster`, until the task is cancelled. On accepting a request, the
+// function throws DiskChanged. The process then reopens its data directory and starts as a new single-member cluster.
 net::Awaitable<void> watch_for_new_cluster(Peering* peering);
 
 }  // namespace whitewater::server

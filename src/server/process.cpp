@@ -25,8 +25,9 @@ void end_on_signals() {
 void hold_hangups() {
   const sigset_t signals = hangup_alone();
   ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-  // Also ignore the signal, for threads that a library has started before main() and that therefore do not block it.
-  // Linux keeps a blocked signal pending even if it is ignored, so take_hangup() still sees it.
+  // Threads that a library started before main() do not block SIGHUP, and the signal's default action there would kill
+  // the process. So also set it to be ignored. take_hangup() still receives it, because Linux keeps a blocked signal
+  // pending even if it is ignored.
   std::signal(SIGHUP, SIG_IGN);
 }
 

@@ -28,8 +28,9 @@ class ServiceReports {
  public:
   using Send = std::function<bool(std::string_view state)>;
 
-  // Disables the watchdog and reports that the disk is being opened. Call this before opening the disk. Like the
-  // destructor, it waits up to a second if the service manager's queue is full.
+  // Disables systemd's watchdog and sets the status text. Call this before opening the log and the store, which can
+  // take longer than the watchdog allows. If systemd's socket is full, the function retries the message that disables
+  // the watchdog for up to a second.
   static void report_opening(const Send& send, std::chrono::microseconds limit);
 
   // Pass the result of watchdog_limit() as `limit`.

@@ -17,9 +17,9 @@ struct ClientServers {
   // Frees resources by closing the connections of stalled clients. Call this while connections or their memory are
   // short. With `ends_idle`, it also closes some idle connections to make room for new ones.
   void make_room(bool ends_idle);
-  // While `is_draining` is true, HTTP/1.1 and HTTP/2 responses tell clients to disconnect. `closes_after_answers` has
-  // that effect only for HTTP/1.1. A member sets it to move its clients to other members while its disk is stalled or
-  // it is partitioned.
+  // Sets whether responses tell clients to disconnect. `is_draining` applies to HTTP/1.1 and HTTP/2, and
+  // `closes_after_answers` only to HTTP/1.1. A stalled or partitioned member sets `closes_after_answers` to move its
+  // clients to other members.
   void set_draining(bool is_draining, bool closes_after_answers);
   // Returns the counters of HTTP/1.1 and HTTP/2 added together, except that the request counts cover only HTTP/1.1. Any
   // thread may call this.

@@ -89,8 +89,9 @@ Frontend::Frontend(Context& context, base::NodeId node, service::Services& servi
                                               net::ListenerHandlers{members, &servers_.http, &servers_.http2},
                                               context.sink, listener_options());
   etcd_port_ = report_listener(*listener_, context.sink);
-  // `whitewater doctor` normally reports when etcd's client port 2379 is not open. Suppress that if clients and peers
-  // use separate ports, because its advice would send clients to the peer address.
+  // If etcd's client port 2379 is not open, `whitewater doctor` tells clients to use this member's advertised address
+  // instead. Suppress that finding if clients and peers use separate ports, because the advertised address is then only
+  // for peers.
   if (context.options.separate_ports) etcd_port_.reason.clear();
   local_door_ = std::make_unique<net::LocalDoor>(context.executor, node, servers_.http, context.sink);
   make_threads(services);
@@ -187,10 +188,10 @@ void Frontend::start() {
   if (client_tls_) context_.tasks.spawn(client_tls_->run());
 }
 
-// Delays the handshake of new HTTP/2 connections while this member cannot serve clients. Otherwise etcd's Go client
-// would send it a share of its calls, even though they fail.
+// Delays the handshake of new HTTP/2 connections while this member cannot serve clients. etcd's Go client spreads its
+// calls over all established connections, even over one on which every call fails.
 //
-// Losing the leader does not trigger this once the member has caught up. As in etcd, its store can then still answer
+// A member that has caught up and then loses its leader does not delay handshakes. As in etcd, it can still answer
 // serializable reads.
 net::Awaitable<void> Frontend::keep_channels_away() {
   using net::Hold;
@@ -272,15 +273,14 @@ net::Awaitable<bool> Frontend::finish_requests(base::Duration limit, std::size_t
                                                std::function<void()> end_waits) {
   const base::Instant give_up = net::now() + limit;
   listener_->stop_accepting();
-  // Wait up to 250 ms before closing idle connections. A busy client sends another request in that time. This member is
-  // shutting down, so its response tells the client to disconnect, and only connections that are really idle are left
-  // to close.
+  // Wait up to 250 ms before closing idle connections, so that a busy client is not cut off between two requests. Such
+  // a client sends its next request within that time, and the response tells it to disconnect.
   (void)co_await net::with_timeout(wait_answered(staying), std::min<base::Duration>(limit, last_answer_time));
   at_all_servers([](ClientServers& servers) { servers.http.end_idle(); });
   end_waits();
   // Wait briefly for connections that have sent nothing yet, and then close them. No request may start after this
-  // function returns, because the shutdown may next remove this member from the cluster. It would then never learn the
-  // results of writes that it forwards to the leader.
+  // function returns, because the shutdown may next remove this member from the cluster. A removed member gets no more
+  // log entries, so it could not tell a client whether a write succeeded.
   const base::Instant heard_by = net::now() + std::min<base::Duration>(limit / 2, first_request_time);
   while (listener_->has_silent() && net::now() < heard_by) co_await net::sleep_for(silence_poll_interval);
   listener_->end_silent();

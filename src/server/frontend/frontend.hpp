@@ -77,8 +77,8 @@ class Frontend {
   std::unique_ptr<WatchedTls> client_tls_;
   // A copy of gate_.may_dial_plain() that the network threads can read.
   std::atomic<bool> accepts_plain_peers_ = false;
-  // The servers of the replica's thread. If there are network threads, these serve only other members and the local
-  // Unix socket.
+  // The HTTP servers of the replica's thread. If network threads serve the clients, `servers_` handles only requests
+  // from other members and from the local Unix socket.
   ClientServers servers_;
   std::unique_ptr<net::Listener> listener_;
   status::DoctorInput::EtcdPort etcd_port_;

@@ -6,8 +6,8 @@ namespace whitewater::server {
 namespace {
 
 constexpr base::Duration division_interval = base::milliseconds(100);
-// How long a peer's notice that its index is full stays in effect. It expires so that a member that exits or is
-// partitioned does not block writes.
+// A member refuses writes for this long after a peer reports that its in-memory key index is full. The report expires
+// so that a peer that has exited or is partitioned cannot block writes forever.
 constexpr base::Duration notice_lifetime = base::seconds(2);
 constexpr base::Duration notice_timeout = base::milliseconds(500);
 
@@ -23,9 +23,9 @@ net::Awaitable<void> IndexRoom::divide() {
   Context& context = peering_.context;
   runtime::ReplicaLoop& replica = peering_.member->replica;
   while (true) {
-    // If client connections need a larger memory pool than the guaranteed `pool_bytes_min`, the key index's limit may
-    // have to be lowered for them. Only then does divide_memory() need modest_bytes(), the memory held by small
-    // connections. Avoid that call otherwise, because it iterates over all connections.
+    // Client connections may borrow memory from the key index if they need more than `pool_bytes_min`. divide_memory()
+    // uses the result of modest_bytes() only in that case. modest_bytes() iterates over all connections, so skip it
+    // otherwise.
     const bool may_need_loan =
         options::pool_for_connections(context.budget, context.clients.held_bytes()) > context.budget.pool_bytes_min;
     division_ = options::divide_memory(context.budget, division_, replica.store().index_bytes(),

@@ -1,9 +1,9 @@
-// IndexRoom divides memory between the store's key index and the client connections as both grow. Parts owns this
-// object, and it runs on the replica's thread.
+// IndexRoom divides memory between the store's key index and the client connections as both grow. The struct Parts owns
+// this object, which runs on the replica's thread.
 //
-// Connections may use memory that is meant for the key index. So the index can be full on a member with many
-// connections while it still has room on the others. That member must apply every write that the others accept, and
-// could make room only by closing connections. To avoid that, it asks the other members to refuse writes too.
+// Connections may borrow memory from the key index. A member with many connections therefore has a smaller index limit
+// than its peers, and reaches it first. The peers would keep accepting writes, which the full member must apply too. It
+// could make room for them only by closing connections, so it asks its peers to refuse writes.
 #pragma once
 
 #include <string>
@@ -19,9 +19,10 @@ class IndexRoom {
   // `peering` must outlive this object.
   explicit IndexRoom(Peering& peering);
 
-  // divide() periodically redistributes memory between the key index and the client connections. tell_others() asks the
-  // other members to refuse writes while this member's key index is full because connections use part of its memory.
-  // Start both only once the member's replica is running. They run until they are cancelled.
+  // Start these two tasks once the member's replica is running. They run until they are cancelled.
+  // - divide() periodically redistributes memory between the key index and the client connections.
+  // - tell_others() asks the other members to refuse writes if the connections leave this member's key index no room to
+  //   grow.
   net::Awaitable<void> divide();
   net::Awaitable<void> tell_others();
   // Handles rpc::index_full, by which another member reports that its key index is full.

@@ -23,13 +23,14 @@ constexpr base::Duration ask_replicas_max = base::seconds(10);
 constexpr base::Duration watch_replicas_interval = base::seconds(30);
 constexpr base::Duration rivals_wait_max = base::seconds(3);
 constexpr base::Duration rivals_poll_interval = base::milliseconds(5);
-// How long a restored cluster waits before it serves, if its starting revision was computed from its bootstrap time. A
-// later restore must get a higher revision, and so needs a later bootstrap time. That time is rounded to whole seconds
-// and can be up to two seconds too early, so two restores in quick succession could otherwise get the same one.
+// A restore can derive the cluster's starting revision from the bootstrap time, so that a later restore gets a higher
+// revision. That time has whole seconds and can be up to two seconds too early. The restored cluster waits this long
+// before it serves, so that the next restore is certain to get a later bootstrap time.
 constexpr base::Duration founding_time_precision = base::seconds(2);
 
-// Reads the replica count of this member's StatefulSet, which is the number of initial members, if the service account
-// may read it. It polls until this member belongs to a cluster, because the StatefulSet may be scaled in the meantime.
+// Polls the replica count of this member's StatefulSet, which is the number of initial members. Polling continues until
+// this member belongs to a cluster, because the StatefulSet may be scaled in the meantime. The count stays unknown if
+// the service account lacks permission to read it.
 net::Awaitable<void> learn_founders(Peering* peering) {
   base::Backoff backoff(ask_replicas_min, ask_replicas_max, base::Rng(peering->context.rng.next()));
   while (!peering->member) {
@@ -133,10 +134,9 @@ net::Awaitable<void> find_cluster(Peering* peering) {
   co_await begin_log_behind_snapshot(peering->context.executor, &disk);
 }
 
-// If this member is the only one in its cluster, waits a few seconds for the configured peer addresses to report
-// whether they belong to another cluster. This member may be a former test instance that was later given the addresses
-// of a real cluster. Without this check it would elect itself at once, and serve the real cluster's clients from the
-// wrong data.
+// In a single-member cluster, asks the configured peers whether they belong to another cluster, and waits a few seconds
+// for their replies. This member may be a former test instance that was later given the addresses of a real cluster.
+// Without this check it would elect itself at once, and serve the real cluster's clients from the wrong data.
 net::Awaitable<void> look_for_rivals(Peering* peering, std::vector<core::Member> members) {
   const Disk& disk = peering->disk;
   if (members.size() != 1 || members.front().id != peering->node() || disk.damaged_store) co_return;

@@ -86,8 +86,9 @@ std::optional<std::uint32_t> first_ordinal(const Peering& peering, const std::op
   if (replicas) return replicas->first_ordinal;
   if (peering.context.options.kubernetes_api.empty() || !discovery::ordinal_of(peering.context.options.name))
     return std::nullopt;
-  // Take the lowest ordinal from the membership history, because the first pod's member may have been removed since.
-  // For Kubernetes, that pod is still the first.
+  // Kubernetes has not reported the ordinal at which the StatefulSet's pods start. Assume the lowest ordinal that any
+  // member has ever had. The current members would not do, because the member in the lowest pod may have been removed
+  // from the cluster.
   return peering.member->membership.history().lowest_ordinal(discovery::stem_of(peering.context.options.name));
 }
 

@@ -47,8 +47,9 @@ net::Awaitable<void> start_again_at(Peering* peering, std::string host) {
   co_return;
 }
 
-// Restarts the member with another address if discovery shows that it has guessed its own address wrongly. On a machine
-// with several networks, the first interface may not be the one that the other members can reach.
+// Checks the address that this member has guessed for itself against the results of discovery. If the guess was wrong,
+// the member restarts with the right address. A guess can be wrong on a machine with several networks, where the peers
+// may not reach the first interface.
 void check_guessed_address(Peering& peering, const discovery::PeerSet& peers) {
   if (peering.context.options.guessed_host.empty() || !guesses_own_address(peering.context.options)) return;
   const base::HostPort guessed = base::parse_host_port(peering.advertise).value();
@@ -74,8 +75,8 @@ void make_discovery(Peering& peering) {
       std::make_unique<cluster::BootstrapLoop>(peering.context.executor, bootstrap, peering.disk.identity->bootstrap(),
                                                peering.peer_calls, *peering.disk.identity, peering.context.sink);
   // Tell the bootstrap protocol what this member's disk holds before the first HELLO message is sent. Otherwise that
-  // message would report a commit index of 0, as a new member's does. If this member has been removed, the leader would
-  // then add it again.
+  // message would report a commit index of 0. The leader takes 0 as a new member's request to join, so it would add
+  // even a removed member back to the cluster.
   const Disk& disk = peering.disk;
   founding::ClusterView view = cluster_view_of_disk(holds_entries(disk), disk.store->current_revision());
   view.has_data |= disk.damaged_store.has_value();
@@ -136,9 +137,9 @@ Peering::~Peering() = default;
 founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision) {
   founding::ClusterView view;
   view.holds_entries = holds_entries;
-  // A member that has just started does not know its commit index yet, and 0 would make the others take it for a new
-  // member that waits to be added. It can safely report 1, because the first entry is written at bootstrap and counts
-  // as committed.
+  // Report a commit index of 1 if the disk holds any entry. The real index is not known at startup, and peers treat 0
+  // as a new member's request to join. 1 is always safe, because the first entry is written at bootstrap and counts as
+  // committed.
   view.commit = base::Index(holds_entries ? 1 : 0);
   view.has_data = revision > 1;  // an empty store is at revision 1
   view.revision = static_cast<std::uint64_t>(revision);

@@ -1,7 +1,9 @@
-// Peering holds everything that connects this member to the others: discovery, peer authentication, the peer links and,
-// once the member belongs to a cluster, its replica. It opens no listener and knows nothing about clients. joining.hpp
-// starts it. Its behavior is written as free functions that take a Peering, with one topic per file. It is used on the
-// replica's thread.
+// Peering holds everything that connects this member to the others: discovery, peer authentication and the peer links.
+// Once the member belongs to a cluster, Peering also holds the replica. It opens no listener and knows nothing about
+// clients.
+//
+// The logic is in free functions that take a Peering, and joining.hpp declares the one that starts all tasks.
+// Everything runs on the replica's thread.
 #pragma once
 
 #include <functional>

@@ -19,8 +19,8 @@ class DamageBook {
 
   void on_found(repair::Part part, const std::string& sentence);
   void on_mended(repair::Part part, const std::string& sentence);
-  // Updates the report with the current state of the repair, and logs a message if the condition or the remedy has
-  // changed.
+  // Copies `standing` into this member's damage report. `standing` says whether the member's data is intact or under
+  // repair, and what is being done about any damage. Logs a message if either has changed.
   void on_standing(repair::Standing standing);
 
   [[nodiscard]] repair::Policy policy() const;

@@ -57,11 +57,12 @@ std::uint64_t free_bytes_for_log(const Disk& disk) {
   return log::volume_space(disk.identity->directory().log_dir()).free_bytes;
 }
 
-// Waits after the repaired Raft log did not fit on the volume, until clearly more than `too_few_bytes` are free or
-// room_wait_max has passed. Retrying the repair sooner would be wasteful, because each attempt reads the whole log.
+// Waits for disk space. Call this when the repaired Raft log did not fit on the volume. The wait ends when clearly more
+// than `too_few_bytes` are free, or after room_wait_max. Retrying sooner would be wasteful, because each repair attempt
+// reads the whole log.
 //
-// The function keeps polling the other members to record whether they have a leader. If the operator runs
-// `force-new-cluster` meanwhile, that command needs the answer, because it must not split a working cluster.
+// Meanwhile the function keeps asking the other members whether they have a leader. `force-new-cluster` needs to know
+// that, because it must not split a working cluster.
 net::Awaitable<void> wait_for_room(Disk* disk, Repairs* repairs, std::uint64_t too_few_bytes) {
   const Questions::Answering answering(repairs->questions(), std::bind_front(answer_from_salvage, disk, repairs));
   repair::Standing standing{repair::Condition::mending, "it has no room for a new log"};
@@ -98,7 +99,8 @@ net::Awaitable<void> mend_log(Context* context, Disk* disk, Repairs* repairs) {
     co_await wait_for_room(disk, repairs, free_bytes);
   }
   DamageBook& book = repairs->book();
-  // If the store still has to be repaired, the log's repair is not counted here, so that the two count as one repair.
+  // A damaged log and a damaged store together count as one repair. So if the store is still damaged, do not record a
+  // completed repair yet.
   if (!disk->damaged_store) book.on_mended(repair::Part::log, sentence);
   if (disk->damaged_store && !had_damaged_store) disk->damaged_store->sentence = sentence;
   book.on_standing(disk->damaged_store ? repair::asking_the_others() : repair::Standing{repair::Condition::whole, {}});

@@ -1,9 +1,8 @@
 // LoneDamage tracks damage in the store of a single-member cluster, which has no peer to repair it from. A disk error
 // may be transient, so the scrub reads all data again: at once, then at growing intervals, and for each `whitewater
-// check`. If a scrub pass that began after the last error reads everything without an error, the store counts as intact
-// again (Step::refuted).
+// check`. The store counts as intact again after one complete scrub pass without an error (Step::refuted).
 //
-// The class Repairs keeps a LoneDamage from the first error until then. LoneDamage does no I/O.
+// The class Repairs keeps a LoneDamage for as long as the store counts as damaged. LoneDamage does no I/O.
 #pragma once
 
 #include <cstdint>

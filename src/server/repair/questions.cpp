@@ -50,9 +50,9 @@ net::Awaitable<rpc::Answer> Questions::call(base::NodeId member, std::string req
 }
 
 net::Awaitable<base::Result<repair::Answer>> Questions::ask_other(repair::Ask ask) {
-  // No repair request is sent while any member runs a version too old to support them. In that case, send an empty
-  // request instead, which is harmless. The connection's handshake shows whether `ask.member` has been upgraded, and
-  // without a Raft connection there is no other way to find out.
+  // Repair requests must wait until every member supports them, and `earlier_` lists the members whose version is too
+  // old. Check whether `ask.member` has been upgraded by sending it a harmless empty request. The connection's
+  // handshake reveals the version, even if there is no Raft link to that member.
   if (!earlier_.empty()) (void)co_await call(ask.member, {});
   if (!earlier_.empty()) co_return base::Errc::unsupported_version;
   co_return co_await call(ask.member, repair::encode(ask.question)) & repair::decode_answer;
@@ -76,9 +76,9 @@ net::Awaitable<std::map<base::NodeId, repair::Survey>> Questions::survey(SurveyQ
                                                                          core::Configuration linked) {
   std::vector<repair::Ask> asks;
   for (const auto& [member, name] : members_) {
-    // `linked` lists the members to which this member keeps Raft connections. Skip such a member if the request would
-    // fail, because its connection is down or because some member's version is too old for repair requests. Always
-    // query a member outside `linked`, because only a request can reveal that it has been upgraded.
+    // This member has Raft links to the members in `linked`, so it already knows their versions and whether they are
+    // reachable. Skip such a peer if its link is down, or if any member is too old for repair requests. Always query
+    // the other peers, because only a request can reveal their version.
     const bool is_worth_it = earlier_.empty() && network_.directory.protocol_of(member) != 0;
     if (!linked.contains(member) || is_worth_it) asks.push_back({member, question_for(member)});
   }

@@ -144,11 +144,12 @@ repair::Standing Repairs::lone_standing() const {
   return standing;
 }
 
-// In a single-member cluster, scrubs a damaged store again, and clears the damage if all data reads back intact. Throws
-// DiskChanged if the store has stopped accepting writes by then, because only reopening it enables them again.
+// In a single-member cluster, scrubs a damaged store again, and clears the damage if all data reads back intact. A
+// store that has turned read-only must then be reopened to accept writes. The function throws DiskChanged to make that
+// happen.
 void Repairs::look_at_lone_damage() {
-  // is_store_damaged() stays false while the store is the cluster's only copy, because the replica then keeps using it
-  // despite the damage. If it is true, other members must have joined, and the normal repair from peers takes over.
+  // The replica marks its store as damaged only if it has peers to repair the store from. So if the mark is set, this
+  // is no longer a single-member cluster. Drop `lone_damage_`, and let the normal repair take over.
   if (replica().is_store_damaged()) lone_damage_.reset();
   if (!lone_damage_) return;
   const repair::PassReport pass = scrub_->pass().report(net::now());
@@ -184,7 +185,8 @@ void Repairs::look_at_log() {
 }
 
 // Implements the option initial_check, which holds clients back until the store has been compared with the other
-// members' stores. The comparison starts once this member has caught up, because it is then in contact with the others.
+// members' stores. The comparison needs reachable peers, so it starts only after this member has caught up with the
+// leader.
 void Repairs::look_at_start() {
   bool& awaits = context_.condition.awaits_initial_check;
   if (!awaits || !replica().fsm().catch_up().has_caught_up()) return;

@@ -85,9 +85,9 @@ class Repairs final : public runtime::StoreProof {
   std::uint64_t log_findings_ = 0;
   bool is_log_damaged_ = false;
   std::optional<LoneDamage> lone_damage_;
-  // True if an operator must restart this single-member cluster. Its store stopped accepting writes after a disk error
-  // that turned out to be transient. Only reopening the store enables writes again, and the daily limit on automatic
-  // repairs forbids that.
+  // True if an operator must restart this single-member cluster. A transient disk error has left the store read-only
+  // until it is reopened. The member normally reopens the store by itself, but that counts as a repair, and the daily
+  // limit on repairs is used up.
   bool needs_restart_ = false;
   // If a damaged log forced this member to rejoin the cluster under a new id, this describes the damage until the
   // member has caught up. Otherwise it is empty.

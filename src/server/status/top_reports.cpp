@@ -15,8 +15,8 @@ namespace {
 constexpr base::Duration usage_timeout = base::milliseconds(500);
 constexpr base::Duration report_poll_interval = base::milliseconds(10);
 constexpr base::Duration report_lifetime_min = base::seconds(1);
-// Building a report for `whitewater top` scans the keys. The report is then cached for this many times as long as the
-// scan took, so that repeated requests use at most a tenth of the thread's time.
+// A report for `whitewater top` requires a scan of the keys, so the report is cached. Its lifetime is the scan's
+// duration multiplied by this factor. Repeated requests then use at most a tenth of the thread's time.
 constexpr int report_lifetime_per_survey_time = 10;
 
 using Usages = std::vector<std::pair<std::string, status::MemberUsage>>;

@@ -1,6 +1,7 @@
-// TopReports builds the report of `whitewater top` (status::Top). It takes the usage by key prefix from this member's
-// index, and collects the clients and their requests from all members. Identical requests share a cached report for a
-// while, so the cost does not grow with the number of viewers. Parts owns it and uses it on the replica's thread.
+// TopReports builds the report of `whitewater top` (status::Top). The usage by key prefix comes from this member's key
+// index, and the client statistics come from all members. Identical requests share a cached report for a while, so the
+// cost does not grow with the number of viewers. The struct `Parts` owns this object, which runs on the replica's
+// thread.
 #pragma once
 
 #include <array>
