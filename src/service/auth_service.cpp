@@ -37,9 +37,9 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::log_in_viewer(std::stri
   Guard::Refusal unconfirmed = api::to_status(api::Error::no_leader);
   if (host_.replica()->node().expects_leader()) unconfirmed = co_await host_.guard().wait_for_store();
   if (auto refused = host_.guard().refusal_of(calls::store)) co_return std::move(*refused);
-  // Without a leader, this member's store may be stale, which is acceptable for checking a password. The exception is a
-  // store that lacks the key for signing tokens, as it does after a restore. log_in() would then propose AuthEnable to
-  // create a key, and that could turn auth back on after the cluster has disabled it.
+  // Without a leader, this member's store may be stale. That is acceptable for checking a password, but not if the
+  // store lacks a key for signing tokens, as after a restore. log_in() creates that key by proposing AuthEnable. If the
+  // cluster has disabled auth in the meantime, the proposal would enable it again.
   if (unconfirmed && table().lacks_token_key()) co_return std::move(*unconfirmed);
   co_return co_await log_in(std::move(name), std::move(password), TokenUse::viewer, context);
 }

@@ -30,8 +30,8 @@ constexpr std::size_t increment_bytes = 1UL << 20;
 // A continuous backup reports how long ago its data was last verified. That age is capped at this value, so that `now -
 // age` cannot overflow.
 constexpr auto verified_age_max = std::chrono::years(10);
-// How long a revision stays protected from compaction after the continuous backup's last request. It is short because
-// `compact --physical` has to wait for it.
+// Compaction spares the revisions that a continuous backup still needs, for this long after the backup's last request.
+// The time is short because it delays `compact --physical`.
 constexpr base::Duration history_hold_limit = base::seconds(2);
 
 net::Awaitable<base::Result<void>> send(BackupService::SnapshotStream* stream, Reply<pb::SnapshotResponse> reply) {
@@ -39,10 +39,11 @@ net::Awaitable<base::Result<void>> send(BackupService::SnapshotStream* stream, R
   co_return base::Result<void>();
 }
 
-// Refuses the snapshot request if this member has not applied any Raft log entry yet. Before send_file() sends the
-// final checksum, it waits until the store has been compared with other members (Host::await_proof). That comparison
-// never runs for an empty store, so the request would hang. Sending an empty snapshot without the comparison would be
-// unsafe, because the client could overwrite a good backup file with it.
+// Refuses a snapshot request if this member has not applied any Raft log entry yet. A client could otherwise overwrite
+// a good backup file with an empty snapshot.
+//
+// The refusal must come up front. A snapshot completes only after the store has been compared with other members'
+// stores, and that comparison never runs for an empty store.
 Guard::Refusal refusal_of_empty_store(const ReplicaAccess* replica) {
   if (replica == nullptr || replica->is_store_damaged() || !replica->store().applied_index().is_zero()) return {};
   return refuse_because(api::Error::no_leader,
@@ -191,9 +192,9 @@ net::Awaitable<BackupService::Increment> BackupService::increment(std::string qu
   co_return std::get<std::string>(std::move(made));
 }
 
-// Recomputes the Unix time of the last verified backup from its age on the monotonic clock. Otherwise a wall clock that
-// was once ahead would leave a timestamp in the future, which would silence the alert for stale backups. A difference
-// of one second is only rounding, and is ignored.
+// Updates the Unix timestamp of the last verified backup. The timestamp is recomputed from the monotonic clock each
+// time, so that it follows corrections of the wall clock. Otherwise it could stay in the future and silence the alert
+// for stale backups. A change of only one second is a rounding effect, and is ignored.
 void BackupService::publish_verified_time() {
   if (!verified_at_) return;
   const std::int64_t unix_s = host_.unix_seconds() - (net::now() - *verified_at_) / base::seconds(1);

@@ -43,8 +43,8 @@ class BackupService {
   // contains the position that the backup has reached. Returns the encoded changes after that position, or out_of_range
   // if the store cannot supply them without a gap.
   net::Awaitable<Increment> increment(std::string question, CallContext* context);
-  // Call this periodically. A continuous backup protects the revisions that it still needs from compaction. This
-  // function ends that protection if the backup has stopped sending requests.
+  // Call this periodically. Compaction spares the revisions that a continuous backup has not fetched yet. This function
+  // releases those revisions if the backup has stopped sending requests.
   void keep_house();
 
   [[nodiscard]] const BackupCounters& counters() const { return counters_; }

@@ -14,8 +14,8 @@ class CommitProbe {
  public:
   static constexpr base::Duration interval = base::milliseconds(500);
 
-  // Checks that the cluster can commit by proposing a write that changes nothing, or reuses the result of a recent
-  // check. Returns an empty string on success, and otherwise etcd's error message. `replica` must outlive the call.
+  // Proposes a no-op write to check that the cluster can commit. The result of a recent check is reused. Returns an
+  // empty string on success, and otherwise etcd's error message. `replica` must outlive the call.
   net::Awaitable<std::string> prove(ReplicaAccess* replica);
 
  private:

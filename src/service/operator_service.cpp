@@ -73,19 +73,19 @@ net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequ
   // any user in the store. The operator's endpoints diagnose this process, so they must work while its store is missing
   // or stale.
   const bool acts_as_member = is_member(*caller) && caller->token.empty();
-  // Most of the operator's requests are admitted at once if the local store says that auth is disabled. But a stale
-  // store may not know that auth has been enabled. Starting `whitewater check` puts load on every member, so it always
-  // gets the full administrator check. Reading the check's results is treated like the other requests, because they
-  // reveal no more than `doctor` does and must be available during a repair.
+  // Starting `whitewater check` puts load on every member, so always verify that the caller is an administrator. The
+  // other requests skip that step if the local store says that auth is disabled, although the store may be stale.
+  // Reading the results of `whitewater check` is one of those requests: the results reveal no more than `doctor`, and
+  // must be available during a repair.
   const auto* check = std::get_if<status::CheckRequest>(&request->page);
   if (check != nullptr && check->begins && !acts_as_member)
     co_return co_await host_.guard().admit(caller, administrator("Check"));
   if (acts_as_member || !knows_of_auth()) co_return std::nullopt;
   if (std::holds_alternative<status::DrainRequest>(request->page))
     co_return co_await host_.guard().admit(caller, administrator("Drain"));
-  // Members fetch each other's status through this request. As long as the cluster accepts plaintext connections
-  // between members, a member may have no secret or certificate with which to identify itself. So the request needs no
-  // login until plaintext is forbidden.
+  // Members fetch each other's status with a MemberTablePage request that has `is_own_row` set. While the cluster
+  // allows plaintext between members, a member may have no secret or certificate to identify itself. So such a request
+  // needs a login only once plaintext is forbidden.
   const auto* table = std::get_if<status::MemberTablePage>(&request->page);
   const bool is_own_row = table != nullptr && table->is_own_row;
   if (is_own_row && view_.own_row().peer_tls != status::PeerTls::closed) co_return std::nullopt;
@@ -104,8 +104,9 @@ bool OperatorService::takes_logins() {
   return state.serves(calls::client) && state.has_caught_up && host_.replica()->node().expects_leader();
 }
 
-// Returns true if a request needs no login because it came over the local Unix socket while logins are impossible. That
-// is when `doctor` is needed most. It is safe because the socket serves only root and this process's user.
+// Returns true if a request over the local Unix socket may skip the login. That is allowed while this member cannot
+// process logins, for example because it has no leader. An operator needs `doctor` most in such a state. The exemption
+// is safe because only root and this process's user can use the socket.
 bool OperatorService::stands_in_for_login(const PageRequest& request) {
   return request.is_local && knows_of_auth() && !takes_logins();
 }
@@ -168,8 +169,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::check(bool begins, const Caller
 
 net::Awaitable<api::HttpAnswer> OperatorService::overview(const PageRequest* request, Caller* caller) {
   if (!host_.guard().is_viewer(*caller)) {
-    // The cluster's web page shows its login form when it gets the status `unauthenticated`. A login resolves any error
-    // of admit(), so all of them are returned with that status.
+    // Return every refusal as `unauthenticated`, because that status makes the cluster's web page show its login form.
+    // Logging in is the right next step, whatever the reason for the refusal.
     if (auto refused = co_await admit(request, caller)) {
       co_return api::to_answer(api::Status{api::GrpcCode::unauthenticated, std::move(refused->message)});
     }
@@ -185,8 +186,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::top(const PageRequest* request,
   } else if (const auto refused = co_await admit(request, caller)) {
     co_return api::to_answer(*refused);
   } else if (guard.serves(calls::client) && (is_member(*caller) || guard.rights_of(*caller).is_administrator())) {
-    // Confirm the caller's rights through the Guard, because this member's store may not have applied the latest
-    // permission change yet.
+    // The local store says that the caller is an administrator, but the store may be stale. Confirm that with
+    // Guard::admit(), which also takes permission changes into account that this member has not applied yet.
     is_root = !co_await guard.admit(caller, administrator("Top"));
   }
   status::TopPage page = std::get<status::TopPage>(request->page);

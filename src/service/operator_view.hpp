@@ -22,7 +22,7 @@ class OperatorView {
   [[nodiscard]] virtual status::HealthInput health() = 0;
   // Returns this member's status, as one row of the table of members that operators see.
   [[nodiscard]] virtual status::MemberRow own_row() = 0;
-  // Requests the status of every member from that member, and returns one status::MemberRow for each.
+  // Asks each member for its status, and returns one status::MemberRow for each.
   virtual net::Awaitable<std::vector<status::MemberRow>> all_rows() = 0;
   // Collects the facts from which `doctor` diagnoses this member. This sends requests to the other members.
   virtual net::Awaitable<status::DoctorInput> doctor() = 0;

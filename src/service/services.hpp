@@ -67,9 +67,13 @@ class Services {
   // per status::sample_interval.
   void end_sample(base::Duration length);
   [[nodiscard]] std::vector<status::ClientLoad> busiest_clients(std::size_t count) const;
-  // Closes all watch and keep-alive streams and returns true if this member must not serve its data. That is the case
-  // if its store is damaged, if its cluster must give way to a rival cluster, or if its history has diverged from that
-  // of the other members. Call this several times a second, and before a repaired store replaces the damaged one.
+  // If this member must not serve its data, closes all watch and keep-alive streams and returns true. That is the case
+  // in three states:
+  // - The store is damaged.
+  // - A second cluster runs behind the same service and takes precedence over this member's cluster.
+  // - This member's log has diverged from the other members' logs.
+  //
+  // Call this several times a second, and before a repaired store replaces the damaged one.
   bool maybe_end_streams();
   // Returns true if this member refuses clients for a reason that may last, such as damage. It still answers an
   // operator's status request, and reports the reason there.

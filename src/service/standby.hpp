@@ -27,7 +27,8 @@ class Standby {
 
   // Returns the error for client reads while the keys must not be served, or nullopt if they may be served.
   [[nodiscard]] virtual Refusal withholds_keys() const = 0;
-  // Waits until clients may read the keys, or until further waiting is pointless.
+  // Waits while the standby's store is unreadable because a snapshot or a large revision is only partly applied. The
+  // wait ends after the request timeout. The function does not wait for the standby's very first snapshot.
   virtual net::Awaitable<void> wait_for_keys() = 0;
   // Returns true if the standby cannot serve current data.
   [[nodiscard]] virtual bool is_stale() const = 0;

@@ -43,8 +43,8 @@ class Chunks {
 // the last chunk.
 net::Awaitable<boost::system::result<std::string, api::Status>> read_chunk(Chunks* chunks);
 
-// A response up to this size is not charged to the memory budget for responses. The fixed amount that each call is
-// charged on its connection covers it.
+// A response up to this size is not charged to the memory budget for responses. Every call already reserves a fixed
+// amount of memory on its connection, which is enough for such a response.
 inline constexpr std::size_t uncounted_answer_bytes = 1UL << 10;
 
 // The result of a successful unary call.
@@ -67,8 +67,10 @@ class PendingCall {
    public:
     virtual ~Listener() = default;
     // Called once, when the call is done or needs finish(). That may happen inside begin(). The listener may destroy
-    // the call. It must not call begin() or finish() on any call in the same reactor turn, because the replica may be
-    // further up the stack and is not reentrant.
+    // the call.
+    //
+    // The listener must defer any begin() or finish() to a later reactor turn. The replica may be the caller of
+    // on_ready(), and the replica is not reentrant.
     virtual void on_ready() = 0;
   };
 

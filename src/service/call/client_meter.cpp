@@ -9,8 +9,8 @@
 namespace whitewater::service {
 namespace {
 
-// Closed connections are normally removed from `connections_` periodically. They are removed early only once the map
-// has grown by at least this many entries.
+// A periodic cleanup removes closed connections from `connections_`. An extra cleanup runs if the map grows fast, but
+// only after at least this many new entries.
 constexpr std::size_t closed_connections_min = 1024;
 // An anonymous connection gets its own line in the statistics if it has more than 1/listed_part of the member's calls,
 // bytes or watches.

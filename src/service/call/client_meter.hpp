@@ -62,7 +62,7 @@ class ClientMeter {
     std::string name;          // The user name or certificate name of the connection's last call.
     std::uint64_t client = 0;  // A hash of `name`, or zero if the name is empty.
     status::ClientCounts counts;
-    // The connection's traffic totals at the last take_traffic(), which has already added them to `counts`.
+    // The part of the connection's traffic totals that take_traffic() has already added to `counts`.
     net::Traffic counted;
 
     [[nodiscard]] bool is_closed() const { return origin.use_count() == 1; }

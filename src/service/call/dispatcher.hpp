@@ -1,6 +1,7 @@
 // Dispatcher does the work that is common to all calls, whatever their method and protocol, and then calls the method's
-// handler. It enforces the deadline and the "hasleader" metadata, checks cross-site requests that use a browser's
-// certificate, identifies the client, and updates the metrics.
+// handler. It enforces the deadline and the "hasleader" metadata, identifies the client, and updates the metrics. It
+// also guards against cross-site request forgery, in which a foreign web page makes a browser send a request with the
+// browser's client certificate.
 //
 // While this member is slow or partitioned, the Dispatcher refuses calls so that clients retry them at other members.
 // It delays calls during a restart. If this member's data turns out to belong to the wrong cluster, it refuses all

@@ -17,9 +17,9 @@ constexpr std::string_view list_method = "/etcdserverpb.KV/RangeStream";
 constexpr std::string_view watch_method = "/etcdserverpb.Watch/Watch";
 constexpr std::string_view keep_alive_method = "/etcdserverpb.Lease/LeaseKeepAlive";
 constexpr base::Duration resume_time = base::seconds(1);
-// For this long after a partition begins, a new LeaseKeepAlive stream is accepted without a leader, because some
-// clients stop renewing for good after the error "no leader". The value matches how long a renewal on an existing
-// stream waits for a leader by default. A client that reopens its stream therefore gets the error no sooner.
+// For this long after a partition begins, this member accepts new LeaseKeepAlive streams although it has no leader.
+// Refusing them is risky, because some clients stop renewing for good after the error "no leader". By default, a
+// renewal on an already open stream waits equally long before it gets that error.
 constexpr base::Duration renewal_time = base::seconds(7);
 
 // The longest time for which a partitioned member delays a RangeStream call before refusing it. gRPC retries a refused
@@ -42,17 +42,17 @@ bool needs_cluster(const api::Method& method, const api::Request& request) {
   return !method.name.starts_with("/etcdserverpb.Maintenance/") && !method.name.starts_with("/grpc.");
 }
 
-// Returns a predicate that selects the callers on the connections in `origins` whose client library reopens a stream
-// after the server has closed it. The streams of other libraries must stay open, because those clients would lose them.
+// Returns a predicate that selects the callers whose streams may be closed. A caller must use one of the connections in
+// `origins`, and its client library must reopen closed streams. With any other library, the application would lose the
+// stream for good.
 Diversion::IsChosen callers_at(std::set<const net::Origin*> origins) {
   return [origins = std::move(origins)](const Caller& caller) {
     return caller.repeats_calls && origins.contains(caller.origin.get());
   };
 }
 
-// Returns a predicate that selects the clients on any connection that `plan` mentions. To move these clients to another
-// member, this member closes their watch streams and refuses any of their RangeStream calls that are still waiting to
-// start.
+// Returns a predicate that selects the clients that `plan` moves to another member, either with their whole connection
+// or with only their watches.
 Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan) {
   std::set<const net::Origin*> origins;
   for (const net::ConnectionOrder& order : plan.orders) origins.insert(order.origin.get());
@@ -60,12 +60,12 @@ Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan) {
   return callers_at(std::move(origins));
 }
 
-// Returns a predicate that selects the clients whose LeaseKeepAlive streams should be closed, among those that `plan`
-// tells to reconnect. Closing such a stream makes the Go client pause its renewals for half a second, so the choice
-// depends on `severity`:
-// - A member with a stalled disk can still renew leases. It selects only clients known to have other endpoints.
-// - A partitioned member cannot renew leases, so it selects all of them.
-// - A slow member selects all of them too. Its plan lists only clients with other endpoints or a hung connection.
+// `plan` lists the clients that this unhealthy member tells to reconnect. Returns a predicate that selects those whose
+// LeaseKeepAlive streams should be closed too. Closing such a stream pauses the Go client's renewals for half a second,
+// so it must be worth that cost:
+// - A member with a stalled disk can still renew leases. It closes a stream only if the client has other endpoints.
+// - A partitioned member cannot renew leases, so it closes the streams of all listed clients.
+// - A slow member also closes them all, because it lists only clients with other endpoints or a hung connection.
 Diversion::IsChosen renewers_in(const DiversionFsm::Plan& plan, Severity severity) {
   std::set<const net::Origin*> origins;
   for (const net::ConnectionOrder& order : plan.orders) {
@@ -92,14 +92,13 @@ struct Diversion::HeldList {
   bool is_refused = false;
 };
 
-// Moving a client to another member takes two calls of this function. The first prepares the client's watches for being
-// resumed, with a progress notification if needed. The second closes its streams and has a GOAWAY sent at the same
-// time, so that the client cannot reopen the streams on the same connection.
+// Moving a client to another member takes two calls of look(). The first call sends any progress notifications that the
+// client needs to resume its watches. The second call closes the client's streams and returns the order to send a
+// GOAWAY. The GOAWAY keeps the client from reopening the streams on the same connection.
 Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers) {
   const bool is_sick = symptom != base::Symptom::none;
-  // While this member is unhealthy, it leaves new connections unanswered if their client has other endpoints. A peer
-  // that has just failed may have been such a client's only other endpoint, so this member must serve those clients
-  // again.
+  // An unhealthy member keeps clients away if they can use another member, by not answering their new connections. When
+  // a peer fails, some of those clients may have no other member left. So this member must then answer them again.
   const bool has_lost_peer = healthy_peers < std::exchange(healthy_peers_, healthy_peers);
   Orders orders;
   orders.ends_waits = fsm_ && (!is_sick || has_lost_peer);
@@ -140,9 +139,11 @@ Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std:
   return orders;
 }
 
-// Splits `plan` in two. Its HTTP/2 PINGs are sent now, so they are added to `orders`. Everything else is saved in
-// `prepared_` and carried out 100 ms later, by the next look(). The PINGs go to the front of `orders`, because only the
-// last entry for a connection takes effect and a PING must not override a GOAWAY.
+// Adds the HTTP/2 PINGs of `plan` to `orders`, so that they are sent now. The rest of `plan` is saved in `prepared_`
+// for the next look(), 100 ms later.
+//
+// If `orders` has several entries for one connection, only the last takes effect. The PINGs are inserted at the front
+// so that they cannot override a GOAWAY.
 void Diversion::prepare(DiversionFsm::Plan plan, std::vector<net::ConnectionOrder>& orders) {
   const auto pings = std::ranges::partition(plan.orders, [](const auto& order) { return order.kind != Kind::ping; });
   orders.insert(orders.begin(), pings.begin(), pings.end());

@@ -32,8 +32,8 @@ class Diversion {
     std::function<void(const IsChosen&, const api::Status&)> end_keep_alives;
   };
 
-  // What the network threads must do to client connections, in order to move clients away from a slow or partitioned
-  // member.
+  // The actions on client connections that move clients away from a slow or partitioned member. The network threads
+  // carry them out.
   struct Orders {
     // If this is set, every HTTP/2 connection except the listed ones gets a GOAWAY, even if it is idle. That happens
     // once each time this member's disk stalls or the member is partitioned. The listed connections have a RangeStream
@@ -41,9 +41,9 @@ class Diversion {
     std::optional<std::vector<DiversionFsm::Origin>> reconnect_all_except;
     // While this is true, each HTTP/1.1 connection is closed after its next response.
     bool closes_after_answers = false;
-    // When an unhealthy member disconnects a client that has other endpoints, it leaves that client's next connection
-    // unanswered, so that the client uses other members. If this is true, all such waiting connections are served now,
-    // because this member has recovered or another member has failed.
+    // An unhealthy member keeps clients away by not answering their new connections. If this is true, those waiting
+    // connections are answered now. That happens when this member recovers. It also happens when a peer fails, because
+    // the clients may then have no other member to use.
     bool ends_waits = false;
     std::vector<net::ConnectionOrder> connections;
   };
@@ -52,9 +52,9 @@ class Diversion {
   Diversion(Streams streams, base::Duration leader_timeout)
       : streams_(std::move(streams)), leader_timeout_(leader_timeout) {}
 
-  // Call this ten times a second with the member's current health problem, if any. It returns the actions that the
-  // network threads must take on client connections. Before it tells a connection to reconnect, it closes those streams
-  // of the connection that should move to another member.
+  // Returns the actions that the network threads must take on client connections. Call this ten times a second with the
+  // member's current health problem, if any. The function itself closes the watch and keep-alive streams that should
+  // move to another member.
   [[nodiscard]] Orders look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers);
   [[nodiscard]] bool is_cut_off() const { return fsm_ && fsm_->severity() == DiversionFsm::Severity::cut_off; }
   [[nodiscard]] bool is_on() const { return fsm_.has_value(); }
@@ -64,14 +64,15 @@ class Diversion {
   [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const api::Request& request,
                                                       const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of_stream(const api::Method& method, const CallContext& context);
-  // A partitioned member does not refuse a RangeStream call at once, because gRPC retries a refused stream only once
-  // and the partition may be brief. holds() returns true if a new call must wait for that reason. hold() does the
-  // waiting, and then returns an error unless the member has recovered.
+  // A partitioned member delays a RangeStream call before refusing it, in case the partition is brief. An early refusal
+  // would waste the single retry that gRPC allows for a stream. holds() returns true if a new call must be delayed.
+  // hold() does the waiting, and then returns an error unless the member has recovered.
   [[nodiscard]] bool holds(const api::Method& method, const CallContext& context) const;
   net::Awaitable<std::optional<api::Status>> hold(const CallContext* context);
-  // Returns true if a new stream that requires a leader ("hasleader") may start although there is none. An unhealthy
-  // member closes streams so that their clients reconnect to other members, but a client may reopen its stream here. An
-  // open stream survives the loss of the leader for some seconds, so a reopened one must not fail at once either.
+  // Returns true if a new stream should be accepted despite its "hasleader" requirement, although this member has no
+  // leader. This applies to streams that this unhealthy member has just closed to move their clients, and that the
+  // clients reopen here. The original stream would have survived some seconds without a leader, so its replacement gets
+  // a grace period too.
   [[nodiscard]] bool may_be_resumed(const api::Method& method, const CallContext& context) const;
   void on_resumed(const api::Method& method);
 

@@ -11,23 +11,25 @@ using Kind = net::ConnectionOrder::Kind;
 // The retry backoff of etcd's Go client. With one endpoint, the client waits this long before each retry, and gives up
 // after 100 attempts.
 constexpr base::Duration client_pause = base::milliseconds(25);
-// A retry keeps the deadline of the original call, so it arrives with less time left. A request counts as a retry of an
-// identical refused request only if its timeout is shorter by at least this much.
+// The minimum time between a refused call and its retry. A retry keeps the original deadline, so its remaining timeout
+// is shorter than the refused call's by at least this much. That distinguishes a retry from a new call with the same
+// request.
 constexpr base::Duration pause_min = base::milliseconds(5);
-// If a client retries the same refused call at this member this many times, it is assumed to have no other endpoint. A
-// client that picks among three endpoints would do that for only one call in 3^12, or about 500,000.
+// If a client retries the same refused call at this member this many times, it is assumed to have no other endpoint.
+// For a client with three endpoints, the chance of that is 1 in 3^12 (about 1 in 500,000).
 constexpr unsigned returns_max = 12;
-// An unhealthy member refuses a call repeatedly, to find out whether the client retries it at another member. These two
-// constants limit the delay that this adds to the call: at most 1/`timeout_parts` of the call's timeout, and at most
-// `cost_max`. Once that is used up, the member serves the call.
+// An unhealthy member refuses a call several times, to test whether the client can switch to another member. Each
+// refusal delays the call. The total delay is limited to 1/`timeout_parts` of the call's timeout, and to `cost_max`. At
+// that limit, the member stops refusing and serves the call.
 constexpr int timeout_parts = 8;
 constexpr base::Duration cost_max = base::seconds(1);
-// A partitioned member cannot serve a call, so it keeps refusing it in the hope that the client retries at another
-// member. It stops when 1/`cut_off_timeout_parts` of the call's timeout has passed. If it went on, the call could time
-// out between two retries, and the missing retry would wrongly suggest that the client has other endpoints.
+// A partitioned member keeps refusing a call, in the hope that the client retries at another member. It stops after
+// 1/`cut_off_timeout_parts` of the call's timeout, so that the call does not expire between two retries. An expired
+// call is not retried, and the member would wrongly conclude that the client had switched to another member.
 constexpr int cut_off_timeout_parts = 2;
-// A call timeout of this length or more is treated as no timeout. This member recognizes the retry of a refused call by
-// its slightly shorter timeout. That does not work for such long timeouts, because gRPC rounds them too coarsely.
+// A call timeout of this length or more is treated as no timeout. A retry keeps the original deadline, so this member
+// recognizes it by a remaining timeout that is a few milliseconds shorter. gRPC rounds long timeouts too coarsely to
+// show such a difference.
 constexpr base::Duration timeout_max = base::seconds(3600);
 // This member remembers each call that it refuses, to see whether the client retries it here or at another member. This
 // constant bounds the number of remembered calls over all connections. Beyond it, new calls are served instead of
@@ -42,26 +44,28 @@ constexpr std::uint64_t absent_acks = 5;
 // many such occasions, the client is assumed to have other endpoints. Once is not enough, because the application may
 // just have cancelled the call.
 constexpr unsigned departures_min = 3;
-// When this member refuses calls, a client with several endpoints sends at least half of its retries to other members.
-// So a few missing retries prove nothing if most retries come back here. The client counts as having other endpoints
-// only if at most this many retries arrive here for each call whose retry is missing.
+// This member refuses calls to test whether a client has other endpoints. If no retry of a call arrives, the client has
+// either switched members or cancelled the call. A client with other endpoints sends at most half of its retries to
+// this member. So a switch is assumed only if this member gets at most this many retries for each call that is not
+// retried here.
 constexpr unsigned returns_per_departure_max = 3;
 
 constexpr unsigned refused_watches_max = 4;
 constexpr base::Duration refused_watch_lifetime = base::seconds(1);
-// How long this member's disk stall or partition must last before it tells clients without open watch or keep-alive
-// streams to reconnect. Packet loss causes brief partitions, and reconnecting over the same lossy link would fail more
-// calls than waiting does. The delay is below five seconds, a common call timeout, so that the call after a timed-out
-// one already uses a new connection.
+// After a disk stall or partition of this length, a member tells all its clients to reconnect. It tells a client
+// earlier only if the client has open streams or is known to have other endpoints.
+//
+// The delay outlasts the brief partitions that packet loss causes, during which reconnecting would fail more calls than
+// waiting. It is below five seconds, a common call timeout, so that a client loses only one call to a timeout.
 constexpr base::Duration reconnect_delay = base::seconds(4);
-// A load balancer may route a reconnecting client back to this unhealthy member, which waits for a while and then tells
-// the client to reconnect again. The wait is as long as the member had been unhealthy when the client connected, but at
-// least `stay_min` and at most `stay_max`.
+// A load balancer may route a reconnecting client back to this unhealthy member. The member then waits before it tells
+// the client to reconnect again. The wait grows with the duration of the member's problem, from `stay_min` to
+// `stay_max`.
 constexpr base::Duration stay_min = base::seconds(1);
 constexpr base::Duration stay_max = base::seconds(10);
 
-// The interval between two calls of look(). is_blocked() measures the wait for a PING's acknowledgement by counting
-// those calls instead of reading the clock, so that a pause of this process is not mistaken for the client's silence.
+// The interval between two calls of look(). is_blocked() uses it to compute how long a client has left a PING
+// unanswered. The clock would not do, because a pause of this process would then count as the client's silence.
 constexpr base::Duration time_per_look = base::milliseconds(100);
 bool is_blocked(const net::Origin& origin, unsigned silent_looks) {
   return time_per_look * silent_looks > base::seconds(1) + 4 * base::microseconds(origin.acks.round_trip_us);
@@ -102,9 +106,9 @@ bool DiversionFsm::refuses(const Origin& origin, Call call) {
   return true;
 }
 
-// Returns the refused call of which `call` is a retry, or refused.end() if there is none. A retry repeats the same
-// request with less time left, whereas a new call starts with its full timeout. So `call` must have a shorter timeout
-// than the refused call had. If `call` has no timeout, the same request is enough.
+// Checks whether `call` is the retry of a call in `refused`. Returns that earlier call, or refused.end() if there is
+// none. A retry has the same request and a shorter remaining timeout, because it keeps the original deadline. Calls
+// without a timeout are matched by their request alone.
 DiversionFsm::RefusedCalls::iterator DiversionFsm::find_earlier(RefusedCalls& refused, const Call& call) {
   const auto at_least = call.timeout ? std::optional(*call.timeout + pause_min) : std::nullopt;
   const auto found = refused.lower_bound({call.fingerprint, at_least});
@@ -125,9 +129,9 @@ bool DiversionFsm::can_afford_refusal(const net::Origin& origin, const Refused& 
 
 bool DiversionFsm::refuses_watch(base::Instant now, const Origin& origin) {
   Connection& connection = find(origin);
-  // look() normally closes a connection's watch streams one time, to make the client reopen them at another member.
-  // Refusing a new stream gives the client the same chance to move. So mark the watches as moved, and look() will not
-  // close the stream if the client keeps coming back and is finally accepted.
+  // To move a client's watches to another member, look() closes them once for each connection. Refusing a new watch
+  // stream serves the same purpose, so mark the watches as moved. If this stream is accepted on a later retry, look()
+  // then leaves it open.
   connection.have_watches_moved = true;
   if (now - connection.watch_refused_at >= refused_watch_lifetime) connection.refused_watches = 0;
   if (connection.stays || connection.refused_watches == refused_watches_max) return false;
@@ -152,9 +156,9 @@ void DiversionFsm::forget_departures() {
   }
 }
 
-// Updates the evidence on whether the client has other endpoints, from the refused calls that it has had enough time to
-// retry. If no retry of a call arrived here, the client is assumed to have retried at another member. If retries
-// arrived and then stopped, that is not assumed, because the client may simply have given up.
+// Updates the counters that show whether the client has other endpoints. A refused call is evaluated once the client
+// has had time to retry it. If no retry has arrived here, the client is assumed to have switched to another member.
+// Retries that arrive and then stop do not count as a switch, because the client may have given up.
 void DiversionFsm::count_outcomes(Connection& connection, std::uint64_t acks) {
   unsigned returns = 0;
   unsigned departed = 0;
@@ -218,8 +222,8 @@ DiversionFsm::Plan DiversionFsm::look(base::Instant now) {
       connection.served.clear();
     } else if (has_watches_to_move(connection) && connection.is_measured(*origin)) {
       // Close the connection's watch streams, so that the client reopens them at a faster member. Do so only after the
-      // client has answered a PING. Otherwise its link may work in one direction only, and it would lose watches that
-      // still deliver events and that it could not reopen.
+      // client has answered a PING, which proves that its network works in both directions. A client that can only
+      // receive still gets its events, but could not reopen a closed watch.
       connection.have_watches_moved = true;
       plan.moved_watches.push_back(origin);
     }

@@ -4,13 +4,14 @@
 //
 // A client does not reveal whether it has other endpoints, so the member refuses some calls to find out. etcd's Go
 // client retries a refused call at its next endpoint. If the retries keep arriving here, the client has no other
-// endpoint, and the member serves it normally. If they do not, the member closes the connection and stalls that
-// client's next one.
+// endpoint, and the member serves it normally. If no retries arrive, the member closes the connection. When the client
+// reconnects, the member does not answer, which keeps the client at the other members.
 //
-// These refusals must not fail a call that would otherwise have succeeded. So they may use up only a small part of a
-// call's timeout, given the round-trip time that HTTP/2 PINGs measure. The wait for a retry is counted in acknowledged
-// PINGs instead of by the clock. A dead link or a paused process is therefore not mistaken for a retry at another
-// member.
+// The refusals must not make a call time out, so they may use up only a small part of its timeout. HTTP/2 PINGs measure
+// the round-trip time that each refusal costs.
+//
+// A dead link or a paused client also sends no retries. To rule that out, the member counts a retry as missing only
+// after the client has acknowledged several PINGs.
 #pragma once
 
 #include <cstdint>
@@ -75,11 +76,12 @@ class DiversionFsm {
   // stops answering PINGs. Each look() clears the mark, so call this again before the next one.
   void on_renewals_at_risk(const Origin& origin);
   // Records that a RangeStream call on the connection `origin` is waiting because this member is partitioned. At the
-  // time `due`, the member refuses the call and sends a GOAWAY, so that the client retries on a new connection. If the
-  // client turns out to have other endpoints, the member does not wait until `due`.
+  // time `due`, the member refuses the call and sends a GOAWAY, so that the client retries on a new connection. The
+  // member does so earlier if the client turns out to have other endpoints, because the retry can then succeed
+  // elsewhere.
   void on_list(const Origin& origin, base::Instant due);
-  // Discards the evidence that clients have other endpoints, so that this member finds out again for each client. Call
-  // this when another member has failed, because that member may have been a client's only other endpoint.
+  // Forgets which clients seem to have other endpoints, so that each client is tested again. Call this when another
+  // member has failed, because that member may have been a client's only other endpoint.
   void forget_departures();
   // Decides which connections get a PING or a GOAWAY now, and which have their watch streams closed. Call this ten
   // times a second.
@@ -100,19 +102,21 @@ class DiversionFsm {
     // The number of HTTP/2 PINGs that the client had acknowledged before this member became unhealthy. The connection's
     // round-trip time counts as current only once the client has acknowledged more than that.
     std::uint64_t stale_acks = 0;
-    bool stays = false;  // True if the client would not retry at another endpoint, so that its calls are served here.
+    // True if the client would not retry a refused call at another member. This member then serves the client's calls
+    // instead of refusing them.
+    bool stays = false;
     bool has_call = false;  // True if a call has arrived since the last look().
     bool has_stream = false;
     bool have_watches_moved = false;
     RefusedCalls refused{};
-    // The calls that this member refused at first and served on a later retry. They are kept until their retries have
-    // been counted, because a client that keeps retrying at the same member probably has no other endpoint.
+    // The calls that this member refused at first and served on a later retry. count_outcomes() adds their retries to
+    // `returns` and then removes them. Many retries at this member indicate that the client has no other endpoint.
     std::vector<Refused> served{};
     // How often the client has retried refused calls at this same member. A high count means that it has no other
     // endpoint. The count is reset whenever the client seems to have retried at another member.
     unsigned returns = 0;
-    // How often this member has refused calls and then seen no retry, which suggests that the client retried at another
-    // member. All such calls that one look() finds count as one.
+    // The number of look() calls that found a refused call with no retry at this member. A missing retry suggests that
+    // the client has retried at another member.
     unsigned departures = 0;
     unsigned refused_watches = 0;
     base::Instant watch_refused_at{};
@@ -138,8 +142,8 @@ class DiversionFsm {
   base::Instant began_;
   Severity severity_;
   std::map<std::weak_ptr<const net::Origin>, Connection, std::owner_less<>> connections_;
-  // The number of calls, over all connections, that this unhealthy member has refused and still remembers in order to
-  // recognize their retries. It is exact only right after a look().
+  // The number of refused calls that are stored in `connections_`, where they are kept so that their retries can be
+  // recognized. The count is exact only right after a look().
   std::size_t remembered_calls_ = 0;
 };
 

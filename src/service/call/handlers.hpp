@@ -107,8 +107,8 @@ template <class Service, class Request, class Response>
       })};
 }
 
-// Returns the dispatch table entry for a unary method whose service creates the PendingCall itself, so that most calls
-// need no coroutine.
+// Returns the dispatch table entry for a unary method whose handler returns a PendingCall instead of being a coroutine.
+// A PendingCall can complete through a callback, which saves the cost of a coroutine.
 template <class Service>
 [[nodiscard]] Row row(std::string_view name, Service& service,
                       std::unique_ptr<PendingCall> (Service::*function)(api::Request&, CallContext&)) {

@@ -13,8 +13,8 @@ namespace whitewater::service {
 
 class SlowLog {
  public:
-  // Holds the beginning of a request's key for the slow-request log. Every call copies its key before it is known to be
-  // slow, so the size is fixed to avoid an allocation.
+  // Holds the beginning of a request's key for the slow-request log. The key is copied at the start of every call, slow
+  // or not. The fixed capacity avoids an allocation for that copy.
   using Key = boost::static_string<160>;
 
   struct Call {

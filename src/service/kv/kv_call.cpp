@@ -152,10 +152,11 @@ void KvCall::try_key(const kv::RangeRequest& request) {
   outcome_.emplace(Outcome{{make_header(kv_.host, summary.header_revision), std::move(pairs)}});
 }
 
-// Returns true if this member can refuse the request and rely on the client to retry it at another member. That holds
-// only for the Range method and for a read-only Txn, because clients do not retry streams or methods that read
-// internally. It does not hold if the request requires a leader ("hasleader"). The retry might reach a member without a
-// leader, and the client would then get an error at once.
+// Returns true if this member can refuse the request and rely on the client to retry it at another member. Clients do
+// that only for Range and for a read-only Txn, not for streams, locks or elections.
+//
+// A request that requires a leader ("hasleader") is excluded. Its retry might reach a member without a leader, which
+// would fail the request at once.
 bool KvCall::is_repeated() const {
   const auto* read = std::get_if<ReadFsm>(&fsm_);
   return read != nullptr && read->is_unary_call() && context_.caller.repeats_calls && !context_.requires_leader;

@@ -31,8 +31,8 @@ class KvCall final : public PendingCall, private Waiter<WriteOutcome>, private W
   [[nodiscard]] OutcomeOrRefusal&& take_outcome() override { return std::move(*outcome_); }
 
  private:
-  // An uncached record that try_key() could not read without waiting for the disk. It is loaded on a worker thread, and
-  // the key is then read through the general path.
+  // An uncached record that a single-key read needs. try_key() must not wait for the disk, so a worker thread loads the
+  // record into the cache. read_range() then reads the key like any other range.
   struct ColdRecord {
     kv::RecordId id;
     std::shared_ptr<const kv::RecordSource> pin;

@@ -76,11 +76,11 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
   }
 }
 
-// Finishes begin(), which has found the first keys of the range in the key index. If the whole result is small, this
-// function reads the values now and returns 0.
-//
-// Otherwise it discards the found index entries, because they become invalid when the coroutine suspends. It returns
-// the memory that those keys and their values will need, so that begin() can refuse a response that does not fit.
+// The last step of begin(), which has just looked up the first keys of the range in the key index. Returns the
+// additional bytes of memory that begin() must reserve.
+// - If the whole result is small, the values are read now, and the function returns 0.
+// - For a larger result, the function returns the size of the keys found so far and of their values. It discards their
+//   index entries, which become invalid when the coroutine suspends.
 boost::system::result<std::size_t, api::Status> PairReader::end_begin() {
   const std::size_t located_bytes = encoded_bytes(read_.located(), &kv::LocatedPair::head);
   is_in_memory_ = read_.is_done() && located_bytes <= bytes_per_turn;

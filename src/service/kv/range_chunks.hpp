@@ -1,5 +1,5 @@
-// Builds the response to a range request in the form in which it is passed to a gateway: in one piece if it is short,
-// and otherwise in chunks. This runs on the replica's thread.
+// Builds the response to a range request. A short response is built in one piece, and a long one in chunks that are
+// sent one after another. This runs on the replica's thread.
 #pragma once
 
 #include "service/call/boundary.hpp"

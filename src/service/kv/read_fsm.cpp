@@ -46,9 +46,9 @@ Action ReadFsm::pace() {
 Action ReadFsm::admit() {
   stage_ = Stage::admitted;
   Need need = may_read();
-  // The data must be read in the same reactor turn in which the permissions are checked, or they could change in
-  // between. That holds here only for a single-key read. Any other read runs in a coroutine that may start later, so
-  // AskGuard makes that coroutine do the check.
+  // The permission check and the read must run in the same reactor turn, so that no permission can be revoked in
+  // between. A single-key read runs immediately, so check it here. Any other read runs later in a coroutine, so return
+  // AskGuard to have that coroutine do the check.
   if (may_try_key() && kv_.host.guard().admits_at_once(caller_, need)) return read();
   return action::AskGuard{std::move(need)};
 }

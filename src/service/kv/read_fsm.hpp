@@ -26,8 +26,8 @@ class ReadFsm {
   [[nodiscard]] Action next();
   // Returns the key if the request reads exactly one key, and otherwise an empty string.
   [[nodiscard]] std::string_view single_key() const;
-  // Returns true if a client has called Range or Txn directly, rather than RangeStream or a method that reads
-  // internally.
+  // Returns true if the read serves a client's Range or Txn call. Returns false for RangeStream, and for the reads that
+  // other services make, such as those for locks and elections.
   [[nodiscard]] bool is_unary_call() const { return form_ == RangeForm::message; }
 
  private:

@@ -15,8 +15,8 @@ namespace whitewater::service {
 namespace {
 
 constexpr std::size_t waiting_answers_max = 1024;
-// A key-value pair takes at most this many times as many bytes in memory as its record does in the store. That holds
-// even if its key and value are empty.
+// An upper bound for the ratio of a key-value pair's size in memory to the size of its record in the store. The bound
+// holds even for an empty key and value.
 constexpr std::uint64_t pair_bytes_per_record_byte = 3;
 
 bool is_too_large(const kv::CommandResponse& response) {
@@ -77,9 +77,8 @@ net::Awaitable<TxnReader::Outcome> TxnReader::run(const ReplicaAccess* replica, 
       co_await wait_for_read_slice(flow);
       continue;
     }
-    // This large response does not fit into the memory budget, or another large response is ahead of it. Discard what
-    // has been read so far, and read it again once twice as much memory can be reserved. Doubling bounds the amount of
-    // work that is repeated.
+    // This large response must wait, either for memory or for another large response. Free what has been read so far.
+    // The read starts over later, with twice as much memory reserved. Doubling keeps the number of restarts small.
     reserved_bytes = std::max(txn->held_bytes(), std::min(2 * txn->held_bytes(), write_bytes_max()));
     txn->rewind();
     memory.reset();

@@ -32,7 +32,8 @@ class TxnReader {
   // that the response would contain. Returns an error if they are too large or cannot be read.
   net::Awaitable<std::optional<api::Status>> check_write(ReplicaAccess* replica, const kv::Command* write,
                                                          base::Flow flow = {});
-  // Reads and returns the response to a write that was applied at `revision`.
+  // Completes the response to a write that was applied at `revision`. The key-value pairs that the response still lacks
+  // (`unread`) are read from the store.
   net::Awaitable<Outcome> finish_write(const ReplicaAccess* replica, std::shared_ptr<kv::Txn> unread,
                                        kv::Revision revision, base::Flow flow = {});
 

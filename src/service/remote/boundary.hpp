@@ -33,8 +33,8 @@ class RemoteBoundary final : public Boundary {
   };
 
   RemoteBoundary(const Network& network, const Replica& replica, net::MemoryShare& answers);
-  // Frees the state of any calls that the replica's thread still holds, because the message that they had ended never
-  // arrived from the network thread. The network thread and the replica's tasks must have stopped before this runs.
+  // Frees the calls that the replica's thread still holds. A call is left over if the network thread stopped before
+  // reporting its end. The network thread and the replica's tasks must have stopped before this runs.
   ~RemoteBoundary() override;
   RemoteBoundary(const RemoteBoundary&) = delete;
   RemoteBoundary& operator=(const RemoteBoundary&) = delete;

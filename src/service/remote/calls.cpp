@@ -48,8 +48,8 @@ class RemoteCall final : public Question, private PendingCall::Listener {
   }
 
   CallContext context;
-  // The replica's thread stores the call's outcome or the next chunk of its response here, and then calls answer(). If
-  // it has stored nothing by then, it has cancelled the call.
+  // The call's outcome, and the next chunk of its response. The replica's thread sets one of them and then calls
+  // answer(). If the call was cancelled, answer() is called with neither set.
   std::optional<OutcomeOrRefusal> outcome;
   std::optional<Chunks::Next> chunk;
   // The total size of the response's chunks. It is set only for a chunked response, whose Chunks object stays on the

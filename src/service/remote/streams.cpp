@@ -84,9 +84,9 @@ class RemoteStream final : public Crossing, private ClientStream {
       sides_.to_replica.send([stream = self(), request = std::move(request), bytes]() mutable {
         stream->on_request(std::move(request), bytes);
       });
-      // Stop reading from the client while too many bytes are waiting for the stream's handler. This also keeps a large
-      // waiting request within the memory budget, because the connection counts the last message against that budget
-      // until the next read.
+      // Stop reading from the client while too many bytes are waiting for the stream's handler. The connection charges
+      // the last message to the memory budget until the next read. So a large request stays charged for as long as it
+      // waits.
       while (has_more && unread_bytes_ >= read_ahead_bytes) co_await may_read_.wait();
     }
   }
