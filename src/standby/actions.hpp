@@ -81,8 +81,8 @@ struct Fence {
 struct LiftFence {
   std::uint64_t id = 0;
 };
-// Asks every member of the standby cluster which client writes and lease renewals it has forwarded to the source
-// cluster that it replicates. The result contains the answers of the members that respond.
+// Asks every member of the standby which client writes and lease renewals it has forwarded to the standby's source
+// cluster. The result contains the answers of the members that respond.
 struct AskMembers {
   ForwardedQuestion question;
 };

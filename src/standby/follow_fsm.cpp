@@ -10,9 +10,9 @@
 namespace whitewater::standby {
 namespace {
 
-// A standby starts watching its source cluster at a revision that it already has, and compares that revision's events
-// with its store to detect diverged histories. Of a very large revision, only the final events are compared, but at
-// least this many.
+// A standby starts watching its source cluster at a revision that it already has. It compares that revision's events
+// with its store to detect diverged histories. If the revision is very large, the standby compares only the last
+// events, and this is their minimum number.
 constexpr std::ptrdiff_t compared_changes_min = 128;
 
 // Returns whether the changes of one revision touch a key twice. This happens because etcd lets a transaction delete
@@ -70,8 +70,9 @@ void FollowFsm::add(const kv::Store& store, kv::Change change) {
   }
 }
 
-// Emits the buffered changes of a revision that is split over several log entries, which start with BeginLoad and end
-// with EndLoad. Client requests wait until EndLoad is applied, because they would otherwise see a partial revision.
+// Turns the buffered changes of the current revision into Raft commands in `commands_`. This is used for a revision
+// that is split over several log entries. The first entry is a BeginLoad command, and end_revision() adds the closing
+// EndLoad. Client requests wait between the two, so that they never see a partial revision.
 void FollowFsm::load_in_parts(const kv::Store& store) {
   if (!open_->load) {
     commands_.push_back(kv::encode_step(kv::BeginLoad{store.standby().source, open_->revision}));
@@ -107,8 +108,9 @@ std::optional<Loss> FollowFsm::end_revision(const kv::Store& store) {
   return std::nullopt;
 }
 
-// Returns whether the standby's store matches the changes that the source cluster has sent for the revision `first_`,
-// which the store already has. Only the last change of each key is compared, because the store shows no earlier one.
+// Returns whether the standby's store and its source cluster agree on the changes of the revision `first_`. If that
+// revision changes a key twice, only the last change is compared. A read from the store returns only the key's final
+// state.
 bool FollowFsm::has_same_changes(const kv::Store& store) const {
   std::set<std::string_view> keys;
   return std::all_of(open_->changes.rbegin(), open_->changes.rend(), [&](const kv::Change& change) {
@@ -120,9 +122,9 @@ bool FollowFsm::has_same_changes(const kv::Store& store) const {
   });
 }
 
-// Emits commands that create the leases which the keys in `open_` use and the standby's store lacks. The leases get no
-// TTL yet, because querying the source cluster for it would delay every later revision. The leader's next periodic poll
-// of the source fills in the TTL.
+// Adds commands that create missing leases in the standby's store, for the keys of the revision that is being
+// replicated. The leases get no TTL yet, because querying the source cluster for it would delay every later revision.
+// The leader's next poll of the source fills in the TTL.
 void FollowFsm::announce_leases(const kv::Store& store) {
   kv::MirrorTables leases;
   for (const kv::Change& change : open_->changes) {

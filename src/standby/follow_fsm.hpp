@@ -67,8 +67,8 @@ class FollowFsm {
   std::size_t entry_bytes_max_;
   std::optional<Open> open_;
   Commands commands_;  // The commands that the current call of on_changes() has produced.
-  // The leases for which this object has already emitted a command that creates them, which the store may not have
-  // applied yet. Each maps to the revision by which the store will contain the lease.
+  // The leases whose creation has been proposed but may not be applied yet. This map prevents a second proposal for the
+  // same lease. Each value is the revision by which the store will contain the lease.
   std::map<kv::LeaseId, kv::Revision> announced_;
 };
 

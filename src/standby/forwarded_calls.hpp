@@ -11,9 +11,9 @@
 
 namespace whitewater::standby {
 
-// The request by which a standby's leader asks every member which of the given revisions and lease renewals stem from
-// client requests that the member forwarded to the source cluster. `revisions_max` and `leases_max` keep it small
-// enough for one message between members.
+// A request from a standby's leader to every member. It lists revisions and leases of the standby's source cluster. The
+// member reports which of those writes and lease renewals it has forwarded there. `revisions_max` and `leases_max` keep
+// the request small enough for one message.
 struct ForwardedQuestion {
   static constexpr std::size_t revisions_max = 100'000;
   static constexpr std::size_t leases_max = 4096;

@@ -61,9 +61,9 @@ bool is_worth_repeating(const Failure& failure) {
   return says(failure.status, api::Error::corrupt_cluster);
 }
 
-// A promoted standby numbers its own revisions from `state.revision` onward. After a forced promotion, the source
-// cluster may have used the same numbers for writes that were never replicated. A later revision of the source must
-// therefore not count as applied (hazard S112).
+// A promoted standby has its source cluster's revisions only up to `state.revision`, and uses the higher numbers for
+// its own writes. After a forced promotion, the source may have used those numbers too. So a source revision above
+// `state.revision` never counts as applied, even if the store has reached that number (hazard S112).
 Arrival arrival_of(const kv::Store& store, kv::Revision revision) {
   const kv::StandbyState& state = store.standby();
   if (state.phase >= kv::StandbyPhase::forced) return revision <= state.revision ? Arrival::applied : Arrival::unknown;

@@ -34,9 +34,9 @@ enum class Route : std::uint8_t {
 enum class Arrival : std::uint8_t {
   pending,
   applied,
-  // The standby will never apply the revision in question, because the standby's history has diverged from its source
-  // cluster's, or because it took over before that revision arrived. The standby may use the same revision number for
-  // different changes.
+  // The standby will never apply the source cluster's revision that was passed to arrival_of(). Either the two
+  // histories have diverged, or the standby was promoted before the revision arrived. The standby may use the same
+  // revision number for different changes.
   unknown,
 };
 // Reports whether the standby's store has applied the given revision of the cluster that it replicates, may still apply
@@ -46,10 +46,12 @@ enum class Arrival : std::uint8_t {
 [[nodiscard]] bool has_changed_keys(const kv::CommandResponse& response);
 [[nodiscard]] kv::Revision revision_of(const kv::CommandResponse& response);
 
-// LagMeter measures how far a member of a standby lags behind the source cluster that it replicates. The member asks
-// the source for its revision, with one request (a "question") in flight at a time. The lag is the time from sending a
-// request until the store has reached the revision in the response. A linearizable read waits until that has happened
-// for the first request sent after the read arrived.
+// LagMeter measures how far a member of a standby lags behind the standby's source cluster. The member repeatedly asks
+// the source for its current revision, with one request (a "question") in flight at a time. The lag is the time from
+// sending a request until the local store has reached the returned revision.
+//
+// Linearizable reads use the same requests. A read waits for the next request, and then until the store has reached the
+// returned revision.
 class LagMeter {
  public:
   [[nodiscard]] std::uint64_t next_question() const { return asked_count_ + 1; }
@@ -65,8 +67,8 @@ class LagMeter {
   // has never reported its revision.
   [[nodiscard]] std::optional<base::Duration> lag(base::Instant now) const;
   [[nodiscard]] std::optional<base::Instant> answered_at() const { return answered_at_; }
-  // Returns whether the cluster that the standby replicates has been silent, or this member's store has lagged behind
-  // it, for longer than a leader election there would explain.
+  // Returns true if the standby's source cluster has stopped responding, or if this member lags far behind the source.
+  // Both conditions tolerate a few seconds, which is enough for a leader election in the source.
   [[nodiscard]] bool is_stale(base::Instant now) const;
   [[nodiscard]] kv::Revision source_revision() const { return source_revision_; }
 

@@ -85,9 +85,9 @@ void GuardFsm::on_failure(base::Instant now, const Failure& failure, bool is_gon
     notices_.push_back({base::LogLevel::info, "standby", "the source is gone; remove source_endpoints", {}});
 }
 
-// After a standby takes over, it normally keeps an expired lease while a client may still renew it at the former source
-// cluster. A forced promotion is the exception, because the operator has made sure that the source is stopped. Expired
-// leases are then revoked at once, as long as the source does not respond.
+// A promoted standby normally does not revoke an expired lease that a client may still renew at the former source
+// cluster. After a forced promotion, the operator has made sure that the source is stopped. So if the source does not
+// respond then, expired leases are revoked at once.
 bool GuardFsm::may_end(base::Instant now, const kv::Store& store, kv::LeaseId lease, bool is_inherited) {
   if (store.standby().phase == kv::StandbyPhase::forced && kept_.contact() != Contact::answers) return true;
   if (has_list_ && !holders_.is_listed(lease)) return true;

@@ -1,7 +1,9 @@
-// GuardFsm decides what the leader does after a standby has taken over from its source cluster, for as long as the
-// source is still configured. It keeps the source from accepting writes, by raising the CORRUPT alarm (the "fence")
-// there whenever it is missing. It also asks the source about leases that are about to expire here
-// (docs/decisions/0025). It is part of LeaderFsm, and does no I/O.
+// GuardFsm decides what the leader does after a standby has taken over from its source cluster. It runs for as long as
+// the source is still configured, and has two jobs (docs/decisions/0025):
+// - It keeps the source read-only with a CORRUPT alarm (the "fence"), and raises the alarm again if somebody clears it.
+// - Before an expired lease is revoked here, it asks the source whether a client still renews the lease there.
+//
+// GuardFsm is part of LeaderFsm, and does no I/O.
 #pragma once
 
 #include "base/log_line.hpp"

@@ -10,8 +10,9 @@ namespace {
 // While the revocation of an expired lease is postponed, the lessor keeps calling may_end() for it. If these calls stop
 // for this long, the lease must have been renewed or revoked, so KeptLeases stops tracking it.
 constexpr base::Duration wish_lifetime = base::seconds(5);
-// How long a promoted standby trusts its former source cluster's report that a lease has expired there. The time is
-// short because an election in that cluster gives every lease its full TTL again.
+// A promoted standby may revoke a lease after its former source cluster reports the lease as expired. Such a report is
+// valid for only this long. An election in the source resets every lease to its full TTL, which can revive an expired
+// lease.
 constexpr base::Duration verdict_lifetime = base::seconds(2);
 // A lease counts as expired once LeaseTimeToLive has reported zero remaining seconds for this long. A single zero can
 // mean that up to a second is left. Waiting for a negative value would not work, because a Whitewater cluster never

@@ -1,7 +1,7 @@
-// KeptLeases decides whether a standby that has taken over from its source cluster may revoke an expired lease. The
-// source refuses writes by then but still accepts lease renewals, so a client that stayed there still believes that it
-// holds its lock. The lease is therefore revoked only when the source reports that it has expired there too (hazard
-// S125). The class does no I/O.
+// KeptLeases decides whether a promoted standby may revoke an expired lease. The former source cluster refuses writes,
+// but still accepts lease renewals. A client that is still connected to the source therefore believes that its lease is
+// alive, along with any lock that depends on the lease. So the standby revokes a lease only after it has expired at the
+// source too (hazard S125). The class does no I/O.
 #pragma once
 
 #include <map>
@@ -32,8 +32,8 @@ class KeptLeases {
   [[nodiscard]] bool may_end(base::Instant now, const kv::Lease& lease, bool is_inherited);
   [[nodiscard]] std::vector<kv::LeaseId> take_questions(base::Instant now);
   void on_times(std::span<const LeaseTime> times);
-  // Returns the number of expired leases that may_end() has refused to revoke, because their holders may still renew
-  // them at the standby's former source cluster.
+  // Returns the number of expired leases whose revocation is postponed. Clients may still be renewing these leases at
+  // the standby's former source cluster.
   [[nodiscard]] std::size_t count(base::Instant now) const;
 
  private:

@@ -13,9 +13,9 @@ namespace {
 
 using OrderAction = status::StandbyOrder::Action;
 
-// How long a standby that is to be promoted waits for clients to stop using its source cluster directly. A client
-// counts as active for `quiet_time` after it was last seen. The wait is slightly longer, so that a client that stopped
-// just before the wait does not block the promotion.
+// Before a promotion, a standby waits up to this long for clients to stop using its source cluster directly. A client
+// counts as active for `quiet_time` after its last request. The limit must exceed that time, or a client that has just
+// stopped would block the promotion.
 constexpr base::Duration check_wait_max = quiet_time + base::seconds(2);
 constexpr base::Duration scrape_interval = base::seconds(5);
 constexpr base::Duration scrape_interval_of_check = base::seconds(1);
@@ -78,9 +78,10 @@ Inquiry LeaderFsm::next_inquiry(base::Instant now, const kv::Store& store) {
   had_own_watch_ = is_watching_;
   inquired_at_ = now;
   if (contact_.wants_survey(now)) return Inquiry::survey;
-  // A client's read is dated by the scrape of the source cluster's metrics that first shows it. So when the
-  // pre-promotion check begins, scrape before starting the slow comparison of the source's members (Inquiry::audit).
-  // Otherwise a read from before the check would get a late date, and its client would seem to be still active.
+  // When the check before a promotion begins, scrape the source cluster's metrics before the slow Inquiry::audit. The
+  // metrics show how many reads clients have made, but not when. New reads are therefore assumed to have happened at
+  // the time of the scrape. A late scrape would make old reads look recent, and their clients would seem to be still
+  // active.
   const bool is_watching_clients = is_checking() && !check_.order.only_compares;
   const bool is_scrape_due = now - scraped_at_ >= (is_watching_clients ? scrape_interval_of_check : scrape_interval);
   const bool comes_first = is_watching_clients && scraped_at_ < check_.began_at;
@@ -127,9 +128,9 @@ void LeaderFsm::end_check_round(base::Instant now, const kv::Store& store) {
     check_.observed_from = now;
     return;
   }
-  // The first poll that could end the pre-promotion check queries every lease at the source cluster, which can take
-  // long. Clients may have written to the source in that time without this poll seeing it. So if the poll was slow, run
-  // another one before deciding.
+  // Before a promotion, the standby checks that no client still uses its source cluster. The poll that has just ended
+  // may have queried every lease there, which can take long. Client writes during that time are not in its results. So
+  // if the poll was slow, run one more before deciding.
   if (!std::exchange(check_.has_swept, true) && now - last_sighting_->second > options_.poll_interval) return;
   const base::Instant limit = *check_.observed_from + check_wait_max;
   if (!round_->is_drained && now >= limit) {

@@ -141,12 +141,11 @@ LeaderFsm::Step LeaderFsm::go_on_with_round(base::Instant now, const kv::Store& 
   return stage == Stage::copies_users ? copy_users(now, store) : Step();
 }
 
-// Returns an action that clears a leftover CORRUPT alarm at the source cluster that this standby replicates, if there
-// is such an alarm.
+// Returns an action that clears a leftover CORRUPT alarm at the standby's source cluster, if there is one.
 //
-// Each attempt to take over from the source raises that alarm (a "fence") to make the source read-only. If the attempt
-// is rolled back, a delayed request may still raise the alarm afterwards. A rolled-back attempt never completes, so
-// even a deposed leader may safely clear its alarm (hazard S108).
+// Each promotion attempt raises its own CORRUPT alarm (a "fence") to make the source read-only. A delayed request may
+// raise the alarm after the attempt has been rolled back. Such an attempt is never resumed, so no leader can rely on
+// its alarm. Clearing the alarm is therefore safe even if this leader has been deposed (hazard S108).
 LeaderFsm::Step LeaderFsm::lift_old_fence(const kv::StandbyState& state) {
   std::vector<std::uint64_t>& alarms = round_->view.corrupt_alarms;
   const auto old = std::ranges::find_if(alarms, [&](std::uint64_t alarm) {
@@ -193,8 +192,8 @@ LeaderFsm::Step LeaderFsm::drain(base::Instant now, const kv::Store& store, bool
   if (!is_drained && now < round_->drain_until) return action::Wait{round_->drain_until, round_->view.revision};
   round_->is_drained = is_drained;
   round_->stage = store.standby().is_loading ? Round::Stage::ends : Round::Stage::chooses_leases;
-  // Clear the problem that the standby's status reports only once replication has made progress. Merely having started
-  // the watch proves nothing, because it may fail again at once.
+  // Keep reporting the last replication problem until replication has made progress. A restarted watch on the source
+  // cluster is not enough, because it may fail again at once.
   const bool has_moved = is_drained || current != watched_from_;
   if (has_moved || !has_room) set_problem(has_room ? fetch_problem_ : no_room.text);
   if (is_drained) watch_backoff_.reset();

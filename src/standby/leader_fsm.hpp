@@ -115,8 +115,8 @@ class LeaderFsm {
     // has been no check.
     status::StandbyOrder order{};
     base::Instant began_at{};
-    // When this pre-promotion check finished its first poll of the source cluster. The wait for clients to leave that
-    // cluster is measured from this time.
+    // The time at which the check first polled the standby's source cluster. The wait for clients to leave that cluster
+    // is measured from this time.
     std::optional<base::Instant> observed_from{};
     base::Instant waits_until{};
     // Whether this pre-promotion check has finished querying the remaining time of every lease for the second time. A
@@ -190,8 +190,8 @@ class LeaderFsm {
   std::vector<kv::LeaseId> leases_before_look_;
   std::optional<Round> round_;
   std::string loss_;  // Why the standby has to load a snapshot again. It is empty if no reload is needed.
-  // The source cluster's users and roles, as its Auth API reported them before the standby last copied them from a
-  // snapshot. While the API reports the same, no new snapshot is needed.
+  // What the source cluster's Auth API reported just before the standby last copied the users and roles. Copying them
+  // needs a snapshot download, so the standby skips it while the API's response stays the same.
   std::optional<SourceUsers> fetched_users_;
   // Why copying users from the cluster that the standby replicates has failed. It stays set until both clusters have
   // the same users.
@@ -218,8 +218,7 @@ class LeaderFsm {
   bool had_own_watch_ = false;
   std::uint64_t audited_ticket_ = 0;
   Check check_;
-  // If the operator has asked to promote this standby and the promotion has not started yet, the deadline for starting
-  // it.
+  // The deadline for starting a promotion that the operator has requested. It is zero if no request is pending.
   base::Instant promote_until_;
   base::Instant force_until_;
   // Whether the operator, in the pending request to force this standby's promotion, has asserted that the source

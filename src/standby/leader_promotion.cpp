@@ -112,10 +112,12 @@ LeaderFsm::Step LeaderFsm::end_round(base::Instant now, const kv::Store& store) 
   return step;
 }
 
-// Completes the standby's promotion if nothing stands in its way. The standby has raised a CORRUPT alarm to make its
-// source cluster read-only, and has then polled the source once more. `round_->view` therefore holds the source's final
-// state. If two standbys try to take over from the same source, the later one sees the other's alarm in that state and
-// gives up (hazard S110).
+// Completes the standby's promotion if nothing stands in its way. The standby has made its source cluster read-only
+// with a CORRUPT alarm, and has then polled the source once more. `round_->view` therefore holds the source's final
+// state.
+//
+// The promotion fails if that poll shows another CORRUPT alarm too. This keeps two standbys from both taking over from
+// the same source (hazard S110).
 LeaderFsm::Step LeaderFsm::end_promotion_round(const kv::Store& store) {
   const SourceView& view = round_->view;
   if (alarm_) attempt_.failure = describe_alarm(*alarm_);

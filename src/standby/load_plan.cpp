@@ -12,9 +12,9 @@
 namespace whitewater::standby {
 namespace {
 
-// A standby that loads a snapshot of its source cluster may still hold keys that the source has deleted. If compaction
-// has removed their tombstones from the snapshot, the standby writes its own tombstones. These get sub-revisions from
-// this value upward, far above any that a real transaction uses.
+// The first sub-revision for tombstones that a standby creates itself. A standby creates one if its source cluster has
+// deleted a key and compacted the deletion before it was replicated. The value is far above the sub-revisions of any
+// real transaction.
 constexpr std::uint32_t hidden_sub_first = 1U << 30;
 
 // A 128-bit hash that is kept in place of a key, because keys can be long.
@@ -69,8 +69,8 @@ class LoadPlan {
 
  private:
   struct Key {
-    // The key's state in the snapshot that is being loaded, as of the last revision that the standby has. If the
-    // snapshot is compacted beyond that revision, it is the state as of the compaction revision.
+    // The key's state according to the source cluster's snapshot. It is taken at the standby's current revision or at
+    // the snapshot's compaction revision, whichever is later.
     Newest source;
     Newest own;
   };
@@ -116,9 +116,10 @@ class LoadPlan {
     return key.own.is_alive && !key.source.is_alive && !is_loaded;
   }
 
-  // Returns the record id for the first tombstone that the standby writes itself, for keys whose deletion its source
-  // cluster has compacted away. The tombstones go at the end of the revision just before the compaction revision, where
-  // no watch can see them. If the standby's store is already past that point, they directly follow its last record.
+  // Returns the record id for the first tombstone that the standby creates itself. Such tombstones replace deletions
+  // that the standby's source cluster has already compacted. They go at the end of the revision just before the
+  // compaction revision, where no watch can see them. If the standby's store is already past that point, they follow
+  // its last record.
   [[nodiscard]] kv::RecordId first_hidden_id() const {
     const kv::RecordId at = order_.position;
     const kv::RecordId earliest = at.sub >= kv::record_sub_lease
@@ -162,7 +163,8 @@ class LoadPlan {
   void copy_records() {
     read_snapshot("loading the snapshot", [&](kv::RecordId id, const kv::RecordView& record) {
       if (id <= order_.position) return;
-      // The deletions of the compaction revision itself are kept, because a watch may start at that revision.
+      // Skip the records that compaction has made obsolete. A tombstone exactly at the compaction revision is kept,
+      // because a watch may start at that revision.
       const bool is_obsolete =
           id.main < compacted_ && (record.tombstone || keys_.at(digest_of_key(record.key)).source.id != id);
       if (is_obsolete) return;
@@ -185,9 +187,9 @@ class LoadPlan {
     });
   }
 
-  // Adds a key's record from the snapshot to the commands that load the standby's store. The snapshot's leases, users
-  // and roles should be loaded before the keys that depend on them. But the store accepts them only at the end of a
-  // revision. So they are inserted just before the first record of a new revision.
+  // Adds a key's record from the snapshot to the commands that load the standby's store. Leases, users and roles should
+  // be loaded before any keys. The store accepts them only between two revisions, and an interrupted load may resume in
+  // the middle of one. So add_tables() runs just before the first record of the next revision.
   void add(kv::LoadedRecord record) {
     if (record.id().main > order_.position.main) add_tables();
     steps_.add(std::move(record));

@@ -21,8 +21,8 @@ struct LoadOrder {
   kv::SourceMark mark;
   // Why replication by watch could not continue, so that a new snapshot is needed. It is empty for the first snapshot.
   std::string reason;
-  // The record id up to which the standby's store already has data (kv::Store::position()). Read it at the same moment
-  // as the view of the store that is passed to plan_load().
+  // The id of the last record in the standby's store (kv::Store::position()). It must describe the same state of the
+  // store as the argument `own` of plan_load().
   kv::RecordId position;
   bool has_begun = false;
   // The secret for signing auth tokens, which is used if loading the snapshot enables auth in the standby. See

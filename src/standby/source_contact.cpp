@@ -11,8 +11,9 @@ namespace whitewater::standby {
 namespace {
 
 constexpr base::Duration survey_interval = base::seconds(1);
-// The standby's leader asks every member whether it can reach the standby's source cluster. The answers stay valid for
-// this long. That is enough time to collect the next answers, even if the source does not respond at all.
+// The standby's leader repeatedly asks every member whether it can reach the standby's source cluster. The answers stay
+// valid for this long. The time exceeds the members' timeout for an unresponsive source, so new answers arrive before
+// the old ones expire.
 constexpr base::Duration survey_lifetime = base::seconds(8);
 
 }  // namespace
@@ -72,8 +73,8 @@ ForceVerdict SourceContact::judge_force(base::Instant now, bool looks, bool is_c
       silent.insert(member.reach->silent.begin(), member.reach->silent.end());
     }
   }
-  // A forced promotion needs evidence that the standby's source cluster has stopped. No member has reached the source,
-  // but that is evidence only if at least one member knew an address of the source and tried it (hazard S190).
+  // A forced promotion needs evidence that the standby's source cluster has stopped. Members that know no address of
+  // the source cannot supply any. So check that at least one member has really tried to connect (hazard S190).
   const bool is_asked =
       std::ranges::any_of(survey_, [](const MemberReach& member) { return member.reach && member.reach->can_ask; });
   if (!is_asked && !is_confirmed) {

@@ -21,8 +21,8 @@ class SourceContact {
   // How long requests must fail before the cluster that the standby replicates counts as unreachable. A shorter failure
   // may be just an election or a restart there.
   static constexpr base::Duration patience = base::seconds(3);
-  // How long the standby trusts an observation that its source cluster has shut down. If that cluster comes back, it is
-  // considered down for at most this long.
+  // How long the standby trusts an observation that its source cluster has shut down. The limit ensures that a restart
+  // of the source goes unnoticed for at most this long.
   static constexpr base::Duration absence_lifetime = base::seconds(4);
 
   void on_answer();
@@ -33,15 +33,16 @@ class SourceContact {
 
   [[nodiscard]] bool wants_survey(base::Instant now) const;
   void on_survey(base::Instant now, Survey survey);
-  // If this leader cannot connect to the cluster that the standby replicates, returns the members that could when they
-  // last tried. Otherwise returns an empty set.
+  // Returns the members that should lead the standby instead of this one, because they can connect to the source
+  // cluster and this leader cannot. The set is empty if this leader can connect.
   [[nodiscard]] std::set<base::NodeId> better_leaders(base::Instant now) const;
-  // Returns whether the cluster that the standby replicates has shut down. That is the case if the standby's members
-  // have recently tried all of that cluster's known addresses, and each member that reported back found only closed
-  // ports or a different cluster.
+  // Returns whether the standby's source cluster has shut down. The standby's members must have recently tried every
+  // known address of the source. All of their attempts must have found a closed port, an unknown host name or a
+  // different cluster.
   [[nodiscard]] bool is_gone(base::Instant now) const;
-  // Decides whether the standby may be forced to take over without its source cluster's cooperation. That requires that
-  // no member can reach the source, so this call also arranges for every member to try to connect to the source.
+  // Decides whether a forced promotion of the standby is allowed. It is allowed only if no member of the standby can
+  // reach the source cluster. The call triggers a survey of the members, and the verdict is pending until they have
+  // answered.
   //
   // `looks` is true if the standby's leader still polls the source itself. `is_confirmed` is true if the operator
   // states that the source is stopped. That statement matters only if no member knows an address of the source.

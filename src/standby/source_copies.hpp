@@ -18,8 +18,8 @@ struct SourceCopy {
   };
   std::string name;
   std::string version{};
-  // This member's revision, from a linearizable read. The read is made after the highest revision among the cluster's
-  // members has been determined. If this value is lower than that highest revision, the member has lost writes.
+  // The current revision of one member of the standby's source cluster, from a linearizable read. A value lower than
+  // what another member reported earlier means that the member has lost writes.
   kv::Revision revision = 0;
   // The member's HashKV result, at a revision that is the same for all compared members.
   std::optional<Hash> hash{};

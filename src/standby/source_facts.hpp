@@ -66,8 +66,8 @@ struct Sighting {
   std::optional<std::uint64_t> index{};
 };
 
-// What a standby knew about the cluster that it replicates before it sent a request there. judge_source() checks the
-// response against it.
+// What a standby expects of its source cluster, recorded before a request is sent. judge_source() checks the response
+// against these values.
 struct Expectation {
   base::ClusterId own_cluster;
   // Identifies the last full snapshot that this standby loaded from its source cluster, by cluster id, Raft index and
@@ -113,8 +113,8 @@ struct SourceView {
   std::optional<SourceUsers> users{};
 };
 
-// The state of the cluster that a standby replicated before it took over. The former standby polls it to check that the
-// fence, a CORRUPT alarm that blocks writes there, is still raised.
+// The result of a promoted standby's poll of its former source cluster. The poll checks that the source still has the
+// CORRUPT alarm that blocks its writes (the "fence").
 struct FenceView {
   kv::Revision revision = 0;
   std::uint64_t term = 0;
@@ -135,8 +135,7 @@ struct LeaseTime {
   std::uint64_t term = 0;
 };
 
-// What one member of a standby cluster finds when it tries to connect to every address of the source cluster that it
-// replicates.
+// The result of one standby member's attempt to connect to every address of the standby's source cluster.
 struct Reach {
   bool can_follow = false;
   // The addresses at which the standby's source cluster responds, whether or not it has a leader.
@@ -144,8 +143,8 @@ struct Reach {
   // The addresses that neither respond nor refuse the connection. A member of the standby's source cluster may still be
   // running there.
   std::vector<std::string> silent{};
-  // True if this standby member knows the member list of its source cluster. It has then tried to connect to every
-  // source member, including those that the option source_endpoints omits.
+  // True if this standby member knows the member list of its source cluster. In that case the connection attempts
+  // covered every member of the source. Otherwise they covered only the option source_endpoints.
   bool knows_members = false;
   // False if this standby member has no address of its source cluster, because the option source_endpoints is empty.
   // The field is not serialized, because a member sends this struct to its peers only if the option is set.
@@ -158,8 +157,7 @@ struct MemberReach {
   // has not reported a result.
   std::optional<Reach> reach;
 };
-// For each member of a standby cluster, whether it can reach the source cluster that it replicates. The leader comes
-// first.
+// For each member of a standby, whether it can reach the standby's source cluster. The leader comes first.
 using Survey = std::vector<MemberReach>;
 
 // The counters from the /metrics page of one member of the source cluster that this standby replicates.
@@ -173,8 +171,8 @@ struct Scrape {
   std::vector<SourceMetrics> members{};
   // The names of the members of the standby's source cluster whose metrics could not be read.
   std::vector<std::string> missing{};
-  // Whether this cluster reaches the cluster that it replicates through grpc-proxy. The proxy makes reads and watches
-  // of its own, which look like those of clients in the metrics.
+  // True if the standby reaches its source cluster through etcd's grpc-proxy. The proxy makes reads and watches of its
+  // own, which look like client activity in the source's metrics.
   bool is_behind_proxy = false;
   // True if the standby's own Range requests are counted in the metrics of its source cluster, like those of any other
   // client. Normally they are not (see Connection::range()).
@@ -189,9 +187,9 @@ struct Audit {
   std::vector<std::string> caveats{};
 };
 
-// Returns the member id for the fence: the CORRUPT alarm with which a standby blocks writes at the cluster that it
-// replicates, before it takes over. Each attempt to take over has its own id, so disarming the alarm of one attempt
-// leaves that of the next in place.
+// Returns the id of a fence, the CORRUPT alarm with which a standby blocks writes at its source cluster during a
+// promotion. The id goes into the alarm's member id field. Each promotion attempt has its own id, so clearing the alarm
+// of one attempt leaves that of the next in place.
 [[nodiscard]] std::uint64_t fence_id(base::ClusterId own_cluster, std::uint32_t attempt);
 // The inverse of fence_id(). `alarm` is the member id in a CORRUPT alarm of the standby's source cluster. The standby
 // raises such an alarm in each attempt to take over. Returns the number of that attempt, or nullopt if this standby did

@@ -25,13 +25,12 @@ class RecordSteps {
   RecordSteps(kv::RecordId position, TakeCommand take) : step_{position}, take_(std::move(take)) {}
 
   void add(kv::LoadedRecord record);
-  // Encodes the records passed to add() since the last flush as one Raft log command, and passes it to `take_`. Returns
-  // the id of the last record that the standby's store will hold once it has applied all commands so far
-  // (kv::Store::position()).
+  // Encodes the records that were added since the last flush as one Raft log command, and passes it to `take_`. Returns
+  // the id of the last record so far. That id becomes kv::Store::position() once the commands are applied.
   kv::RecordId flush();
-  // Call this after inserting a command with lease, user or role records between two batches of key records. Each batch
-  // must state the id of the last record stored before it. Lease, user and role records sort after all keys of their
-  // revision, so this function advances that id past those keys.
+  // Ends the current revision. Call this after inserting a command with leases, users or roles between two batches of
+  // key records. Such a command moves the store's position to the end of the revision, and the next batch must state
+  // that position.
   void end_revision() { step_.after = {flush().main, kv::record_sub_lease}; }
 
  private:

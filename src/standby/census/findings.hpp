@@ -19,8 +19,8 @@ inline constexpr std::size_t example_bytes_max = 120;
 struct Finding {
   std::string text;
   std::vector<std::string> examples{};  // Examples that illustrate `text`. They may contain keys.
-  // The time until which the client that `text` describes counts as still using the standby's source cluster. The time
-  // is extended if the client is seen there again.
+  // Until this time, the detected client is assumed to be still using the standby's source cluster. The time is
+  // extended if the client is seen there again.
   base::Instant until{};
 
   // Adds an example, unless it is a duplicate or there are already three.

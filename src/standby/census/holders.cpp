@@ -13,9 +13,9 @@ namespace {
 // seconds, and takes a while to arrive.
 constexpr base::Duration lease_time_error = base::milliseconds(1500);
 constexpr int samples_per_ttl = 10;
-// Each poll of the standby's source cluster queries the remaining time of up to `samples_min` leases, or of one in
-// every `leases_per_sample` if that is more. The limit grows because polls are less frequent when there are many
-// leases.
+// In each poll of its source cluster, a standby queries the remaining time of some leases. It queries up to
+// `samples_min` leases, or one in every `leases_per_sample` if that is more. With many leases the polls are further
+// apart, so each poll must cover more of them.
 constexpr std::size_t samples_min = 256;
 constexpr std::size_t leases_per_sample = 50;
 
@@ -86,8 +86,8 @@ std::vector<kv::LeaseId> Holders::not_sampled_since(base::Instant time) const {
 void Holders::on_times(std::span<const LeaseTime> times) {
   for (const LeaseTime& time : times) {
     Lease* lease = find(time.id);
-    // Skip samples that are unusable. For example, etcd reports that leases last forever until a new leader has taken
-    // them over.
+    // Skip unusable responses to LeaseTimeToLive. For example, right after an election etcd reports a practically
+    // infinite remaining time for every lease.
     if (lease == nullptr || time.ttl_seconds <= 0 || time.term != term_ ||
         time.remaining_seconds >= kv::counted_seconds_max)
       continue;
@@ -122,9 +122,9 @@ void Holders::on_answers(base::Instant now, const ForwardedQuestion& question,
         lease->forwarded_at = std::max(lease->forwarded_at, std::optional(now - *ago));
     }
     if (lease->forwarded_at && *lease->forwarded_at + lease_time_error >= lease->renewed_at) lease->renewed_at.reset();
-    // The lease counts as renewed directly at the source cluster unless a query there has shown that its next renewal
-    // is overdue. So use the time of the last query, not `now`. With many leases the queries are far apart, and `now`
-    // may pass held_until() although the client still renews.
+    // Decide whether a client still renews this lease directly at the standby's source cluster. Its next renewal is due
+    // by held_until(), and only a query after that time can show that the renewal is missing. So compare with the time
+    // of the last query, not with `now`.
     lease->is_held = lease->renewed_at && lease->sampled_at < lease->held_until();
   }
 }

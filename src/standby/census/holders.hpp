@@ -1,9 +1,8 @@
-// Holders detects the leases whose holders bypass a standby and renew them directly at the source cluster that it
-// replicates.
+// Holders detects the leases that clients renew directly at a standby's source cluster, bypassing the standby.
 //
 // A watch does not show renewals, so the standby's leader periodically asks the source for each lease's remaining time.
-// If the expiry has moved, the lease was renewed. The renewal was direct unless a member of the standby reports that it
-// forwarded it. The class does no I/O.
+// If the expiry has moved, the lease was renewed. A renewal counts as direct if no member of the standby has forwarded
+// it. The class does no I/O.
 #pragma once
 
 #include <span>
@@ -28,10 +27,11 @@ class Holders {
   [[nodiscard]] std::vector<kv::LeaseId> not_sampled_since(base::Instant time) const;
   void on_times(std::span<const LeaseTime> times);
 
-  // The standby's leader asks the members which lease renewals they have forwarded to the source cluster, in order to
-  // tell those from direct renewals. This function adds the leases to ask about to `question`. A lease is added once
-  // after each query of its remaining time. A lease that seems to be renewed directly is also added once after each
-  // on_term().
+  // Adds lease ids to `question`, which asks the standby's members when they last forwarded a renewal to the source
+  // cluster. A renewal that no member has forwarded must have come directly from a client.
+  //
+  // A lease is added if its remaining time has been queried since the last call. A lease that seems to be renewed
+  // directly is also added after on_term().
   void ask(ForwardedQuestion& question);
   // Records which lease renewals the standby's members have forwarded to the source cluster on behalf of clients. `now`
   // is the time at which `question` was sent to the members.

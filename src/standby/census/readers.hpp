@@ -27,7 +27,9 @@ class Readers {
   std::map<std::uint64_t, SourceMetrics> members_;
   std::optional<Scrape> last_;
   std::uint64_t watchers_ = 0;
-  std::uint64_t reads_ = 0;  // The number of client reads since the last period of `quiet_time` without any.
+  // The number of client reads seen at the standby's source cluster. The count restarts after a pause of `quiet_time`
+  // in the reads.
+  std::uint64_t reads_ = 0;
   std::optional<base::Instant> read_at_;
 };
 

@@ -10,12 +10,12 @@ namespace {
 constexpr std::size_t unjudged_max = 16'384;
 constexpr std::size_t rhythms_max = 2048;
 constexpr std::size_t recalled_max = 64;
-// The maximum number of deletions in one batch that are checked for being a lease expiry. Each check reads a record
-// from the store.
+// A key may be deleted by a client or by the expiry of its lease. Telling the two apart costs a read from the store, so
+// at most this many deletions are examined in one batch.
 constexpr std::size_t deletions_judged_max = 64;
 constexpr base::Duration visit_gap = base::seconds(5);
-// Writes to a key count as periodic after only two bursts if these are at most this far apart. Bursts that are further
-// apart may be a coincidence, so they count as periodic only once a third follows after a similar gap.
+// The longest gap at which two bursts of writes to a key already count as periodic. A longer gap may be a coincidence,
+// so it takes a third burst after a similar gap.
 constexpr base::Duration short_period_max = base::seconds(120);
 // The upper bound for durations that another member reports, so that no sum overflows.
 constexpr std::uint64_t recalled_ms_max = 365ULL * 24 * 3600 * 1000;
@@ -50,9 +50,9 @@ void Writers::begin(base::Instant now, const status::SourceWriters& earlier) {
   }
 }
 
-// Returns a bounded list of the keys and key prefixes that clients write directly at the source cluster. The list is
-// passed to the other members, so that the standby's next leader can continue from it. Entries that were written
-// repeatedly come first, and within each group prefixes come before keys.
+// Returns the keys and key prefixes that clients write directly to the standby's source cluster. The standby's leader
+// sends this list to its followers, so that the information survives a leader change. The list has a size limit. It
+// prefers entries that were written repeatedly, and then prefixes over keys.
 status::SourceWriters Writers::recall(base::Instant now) const {
   status::SourceWriters all{base::whole_ms(now - began_)};
   if (last_) all.last = {last_->key, base::whole_ms(now - last_->at)};

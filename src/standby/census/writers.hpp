@@ -28,16 +28,17 @@ class Writers {
   void begin(base::Instant now, const status::SourceWriters& earlier);
   [[nodiscard]] status::SourceWriters recall(base::Instant now) const;
 
-  // Records a key change that the standby has replicated from its source cluster, in order to find out later whether a
-  // client wrote it there directly. Only the first change of each revision is kept.
+  // Records a key change that the standby has replicated from its source cluster. on_answers() later determines whether
+  // the write was forwarded by the standby or came directly from a client. Only the first change of each revision is
+  // kept.
   void on_change(base::Instant now, const kv::Change& change);
-  // Adds revisions of the source cluster to `question`, which asks the standby's members whether they forwarded the
-  // writes that created them. It adds only revisions up to `upto` that on_change() recorded at least `answer_time` ago.
-  // By then, a member that forwarded a write should have received the source's response.
+  // Adds revisions up to `upto` to `question`. That request asks the standby's members which revisions of the source
+  // cluster came from their forwarded writes. A member learns a write's revision only from the source's response, so
+  // revisions younger than `answer_time` are left for later.
   void ask(base::Instant now, kv::Revision upto, ForwardedQuestion& question);
-  // Processes the members' `answers` on which writes they forwarded to the standby's source cluster. Every other
-  // revision in `question` is attributed to a client that writes to the source directly. `leases` lists the source's
-  // leases, and must be at least as recent as the revisions in `question`.
+  // Finds the revisions in `question` that clients wrote directly to the standby's source cluster. These are the
+  // revisions that no member claims as a forwarded write in `answers`. `leases` lists the source's leases, and must be
+  // at least as recent as the revisions in `question`.
   void on_answers(const kv::Store& store, const std::vector<kv::LeaseId>& leases, const ForwardedQuestion& question,
                   std::span<const ForwardedAnswer> answers);
   void add_findings(base::Instant now, Findings& findings) const;
@@ -49,8 +50,8 @@ class Writers {
     std::string key;
     bool is_delete = false;
   };
-  // The times at which clients have written one key or key prefix at the source cluster, bypassing the standby. Writes
-  // in quick succession count as one burst, called a visit.
+  // The timing of the writes to one key or key prefix, which is used to detect a client that writes periodically.
+  // Writes in quick succession count as one burst, and `visit_began` is the start of the latest burst.
   struct Rhythm {
     base::Instant visit_began;
     base::Instant last;
@@ -70,9 +71,9 @@ class Writers {
   std::deque<Write> unjudged_;
   // The last write that a client sent directly to the source cluster, bypassing the standby.
   std::optional<Write> last_;
-  // `keys_` records when clients last wrote each key directly at the source cluster. `directories_` does the same for
-  // each key prefix up to the last slash. Both have a size limit, and they are separate so that a flood of new keys
-  // cannot push out the prefixes.
+  // The timing of the writes that bypass this standby and go directly to the cluster that it replicates. `keys_` has
+  // one entry for each key, and `directories_` has one for each parent path, such as "/a/b/" for the key "/a/b/c". The
+  // tables have separate size limits, so that a flood of new keys cannot evict the paths.
   Rhythms keys_;
   Rhythms directories_;
 };

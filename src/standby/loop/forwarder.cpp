@@ -29,9 +29,9 @@ std::size_t memory_to_forward(const kv::Command& command) {
                               command);
 }
 
-// Returns the status that a client gets when its forwarded request fails at the standby's source cluster. Auth errors
-// are replaced: they concern the credentials with which the standby logs in there, but would make the client log in
-// again.
+// Returns the status for a client whose forwarded request has failed at the standby's source cluster. An auth error
+// from the source is replaced, because it concerns the standby's own credentials. The client would take it for a
+// problem with its login.
 api::Status status_for_client(const Failure& failure) {
   const api::GrpcCode code = failure.status.code;
   const bool is_of_login = code == api::GrpcCode::unauthenticated || code == api::GrpcCode::permission_denied ||
@@ -97,8 +97,9 @@ bool Forwarder::is_stale() const {
          meter_.is_stale(net::now());
 }
 
-// Waits, up to the request timeout, while the standby's store is inconsistent because a snapshot or a large revision is
-// only partly applied. A large revision takes only a moment. It does not wait for the standby's very first snapshot.
+// Waits until the standby's store is consistent, or until the request timeout. The store is inconsistent while a
+// snapshot or a large revision is only partly applied. During the standby's very first snapshot, the function returns
+// at once.
 net::Awaitable<void> Forwarder::wait_for_keys() {
   const base::Instant deadline = net::now() + context_.request_timeout;
   while (state().was_whole && state().is_loading && net::now() < deadline) {
@@ -125,9 +126,9 @@ net::Awaitable<Forwarder::FromSource<kv::CommandResponse>> Forwarder::forward(co
   if (call == ClientCall::write && forwarding_count_ >= forwarding_max)
     co_return api::to_status(api::Error::too_many_requests);
   const base::Instant give_up = net::now() + context_.request_timeout;
-  // Forwarding a write makes copies of it. Do not wait for room in the memory budget for requests, because the waiting
-  // requests themselves may fill it and would wait forever. Instead, limit all copies together to half of the budget's
-  // size. They are still charged to the budget, which holds new requests back.
+  // Forwarding a write makes copies of it in memory. Waiting for room in the request memory budget could deadlock,
+  // because the waiting writes themselves may fill that budget. So the copies have their own limit, which is half of
+  // the budget's size. They are also charged to the budget, so that the member accepts fewer new requests.
   const std::size_t bytes = call == ClientCall::write ? memory_to_forward(*command) : 0;
   while (bytes > 0 && forwarding_bytes_ > 0 && forwarding_bytes_ + bytes > context_.bodies.bytes_max() / 2) {
     if (net::now() >= give_up) co_return api::to_status(api::Error::too_many_requests);
@@ -193,10 +194,9 @@ net::Awaitable<Forwarder::Written> Forwarder::finish(const kv::Command* command,
   co_return response;
 }
 
-// The standby replicates its source cluster through a watch, which shows no lease grants, lease revocations or
-// compactions. So after forwarding such a `command` to the source, this function applies it to the standby too. A
-// failure is ignored, because the standby's leader also polls the source for such changes, periodically and before it
-// takes over.
+// Applies a forwarded lease grant, lease revocation or compaction to the standby's own store. The watch that replicates
+// the source cluster does not show these changes. A failure is ignored, because the standby's leader also picks them up
+// when it polls the source, periodically and before a promotion.
 net::Awaitable<void> Forwarder::copy_effect(const kv::Command* command, const kv::CommandResponse* response) {
   kv::MirrorTables leases{kv::MirrorTables::Cause::client};
   std::optional<kv::StandbyStep> step;

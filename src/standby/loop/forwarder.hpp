@@ -45,8 +45,8 @@ class Forwarder final : public service::Standby {
   using Written = boost::system::result<kv::CommandResponse, api::Status>;
 
   [[nodiscard]] const kv::StandbyState& state() const { return context_.store().standby(); }
-  // Returns whether the store holds data that it did not get by replication as a standby, as it does after a restore
-  // from a backup.
+  // Returns true if the store holds data although this cluster has never been a standby. That is the case after a
+  // restore from a backup.
   [[nodiscard]] bool is_restored() const {
     return state().phase == kv::StandbyPhase::none && !context_.store().is_blank();
   }

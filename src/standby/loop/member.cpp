@@ -242,10 +242,9 @@ net::Awaitable<Member::Json> Member::handle_admin_request(status::StandbyOrder o
       co_return std::move(*refused);
     order = {};
   }
-  // A standby that presents a client certificate to its source cluster (--source-cert-file) requires one from its own
-  // clients too. That protection ends when the operator removes the source's options after a promotion. So refuse the
-  // promotion if this member's listeners would then accept clients without a certificate, unless the operator has
-  // allowed that.
+  // While --source-cert-file is set, a standby requires certificates from its own clients. The operator removes that
+  // option after a promotion, which could leave this member open to clients without a certificate. Refuse the promotion
+  // in that case, unless the operator has allowed it.
   const status::StandbyReport before = report();
   const bool would_open = before.lacks_certificates && !before.is_open;
   if (would_open &&

@@ -48,9 +48,9 @@ class Member {
     const kv::Store& store = context_.store();
     return store.standby().is_standby() || (has_source() && store.is_blank());
   }
-  // Returns whether this cluster is configured to replicate a source cluster, but was restored from a backup. The
-  // backup may have been taken from a standby, since backups do not record that, and the source may still be accepting
-  // writes. This cluster must then refuse writes, or the two clusters would diverge (hazard S127).
+  // Returns true if this cluster was restored from a backup and has a source cluster configured. A backup does not
+  // record whether its cluster was a standby. If it was, the source may still be accepting writes. So this cluster must
+  // refuse writes, or the two would diverge (hazard S127).
   [[nodiscard]] bool is_restored() const {
     return context_.is_rebuilt && has_source() && context_.store().standby().phase == kv::StandbyPhase::none &&
            !context_.store().is_blank();

@@ -10,8 +10,8 @@ namespace {
 // even with the smallest memory setting.
 constexpr std::size_t proposals_under_way_max = 2048;
 constexpr std::size_t proposal_bytes_under_way_max = 2UL << 20;
-// The number of bytes by which the log command for a replicated write may exceed the client's original request to the
-// source cluster.
+// A standby copies each write of another cluster into its own Raft log. The log entry can be up to this many bytes
+// larger than the client's original request.
 constexpr std::size_t step_overhead_bytes = 128;
 constexpr base::Duration room_patience = base::seconds(60);
 constexpr base::Duration room_pause = base::milliseconds(20);

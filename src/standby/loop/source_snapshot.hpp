@@ -1,6 +1,6 @@
-// These functions download a snapshot of the cluster that a standby replicates, either to load it into the store or to
-// read its users. The snapshot is saved to an unnamed file on the store's volume, which disappears however the function
-// ends. The functions are called on the replica's thread, and the thread `standby-load` writes and reads the file.
+// These functions download a snapshot of a standby's source cluster, either to load it into the store or to read its
+// users. The snapshot is saved to an unnamed file on the store's volume, so nothing is left over after an error or a
+// crash. The functions are called on the replica's thread, and the thread `standby-load` writes and reads the file.
 #pragma once
 
 #include <atomic>

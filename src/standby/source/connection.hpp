@@ -76,9 +76,9 @@ class Connection {
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response,
                                    base::Instant deadline);
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response);
-  // Reads a range from the standby's source cluster. The standby detects clients of the source by the source's metric
-  // of Range requests. So it sends its own reads as Txn requests, which that metric does not count. It falls back to a
-  // Range request if necessary, because older etcd releases refuse all transactions while they are over their quota.
+  // Reads a range from the standby's source cluster. The read is sent as a Txn, because the standby treats every Range
+  // request in the source's metrics as a sign of a remaining client. The function falls back to Range if necessary,
+  // because older etcd releases refuse all transactions while they are over their quota.
   net::Awaitable<Answer<void>> range(const etcdserverpb::RangeRequest* request, etcdserverpb::RangeResponse* response,
                                      base::Instant deadline);
   // Makes a linearizable read to learn the id and revision of the cluster at the other end of this connection. If

@@ -97,9 +97,8 @@ net::Awaitable<Connected> Link::connect_to(SourceAddress address) {
   Connected connected = co_await dial(std::move(address));
   if (!connected) co_return connected;
   Connection* connection = connected->get();
-  // This function only logs in and checks which cluster it has reached. Even if the outcome of one of these steps is
-  // unknown, the request that needs the connection has not been sent. So report such a failure as `unreachable`, which
-  // means that a retry is safe.
+  // Converts a failure of kind `unknown` during connection setup into `unreachable`, which means that a retry is safe.
+  // It is safe because the caller's actual request has not been sent yet.
   const auto before_request = [&](Failure failure) {
     if (failure.kind != Kind::unknown) return failure;
     failure.kind = Kind::unreachable;
@@ -111,8 +110,9 @@ net::Awaitable<Connected> Link::connect_to(SourceAddress address) {
   pb::StatusResponse status;
   const auto sighting = co_await connection->sight(&status, connection->soon());
   if (!sighting && says(sighting.error().status, api::Error::no_leader)) {
-    // The operator may have configured this cluster's own address as the source to replicate. The read then fails with
-    // "no leader" too. Detect that mistake by comparing the cluster id in the Status response with this cluster's own.
+    // The operator may have configured this standby's own address as its source cluster. An empty standby answers reads
+    // with "no leader", so that error may be due to this mistake. Status requests work without a leader, so use one to
+    // compare the cluster ids.
     (void)co_await connection->ask_status(&status, connection->soon());
     if (status.header().cluster_id() == expected.own_cluster.value) co_return own_cluster_as_source();
   }
@@ -146,8 +146,8 @@ net::Awaitable<Connected> Link::connect_anew(base::Instant deadline) {
 }
 
 net::Awaitable<Connected> Link::connect(base::Instant deadline) {
-  // Check the cluster id of an existing connection again. It may have been opened while the standby was empty and
-  // accepted any cluster, and the standby may since have loaded another cluster's snapshot.
+  // Reuse the existing connection only if it leads to the cluster that the standby replicates now. An empty standby
+  // connects to any cluster, and it may since have loaded the snapshot of a different one.
   const auto is_good = [&] {
     const std::uint64_t followed = connection_ ? context_.expectation().mark.cluster : 0;
     return connection_ && connection_->is_usable() && (followed == 0 || followed == connection_->cluster());

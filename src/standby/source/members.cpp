@@ -72,9 +72,11 @@ net::Awaitable<void> Round::try_endpoint(options::SourceEndpoint endpoint) {
 
 net::Awaitable<void> Round::try_one(SourceAddress address) { met_.insert(co_await try_address_(std::move(address))); }
 
-// Returns whether the standby may connect to a client URL from its source cluster's member list. The URL must match a
-// configured endpoint in its use of TLS, so that the password is never sent without the TLS that the operator chose. It
-// must also match in being local or not, because a remote member may advertise the default URL, which is localhost.
+// Returns whether the standby may connect to a client URL from its source cluster's member list. The URL must agree
+// with one of the configured endpoints in two respects:
+// - Both use TLS, or neither does. This keeps the password from being sent in plaintext by surprise.
+// - Both are local addresses, or neither is. A remote member may advertise the default URL, localhost, which would lead
+//   to the standby's own machine.
 bool Round::may_try(const options::SourceEndpoint& advertised) const {
   const auto is_local = [](const options::SourceEndpoint& one) {
     return base::is_loopback_host(one.address.host) || base::is_wildcard_host(one.address.host);
@@ -123,9 +125,9 @@ net::Awaitable<std::vector<std::string>> Round::try_all() {
   co_return missing;
 }
 
-// Records in `reach` whether the standby's source cluster is running at `address`. Any gRPC response counts unless it
-// comes from another cluster. Even an error counts: the probe does not log in, because a running member without a
-// leader could not process a login.
+// Records in `reach` whether the standby's source cluster is running at `address`. The probe does not log in, because a
+// login would fail at a running member that has no leader. Any gRPC response therefore counts as a sign of life, even
+// an auth error. The only exception is a response from a different cluster.
 net::Awaitable<std::uint64_t> probe_address(Link* link, Reach* reach, SourceAddress address) {
   const std::string name = describe(address);
   const base::Instant deadline = net::now() + probe_time;
@@ -217,8 +219,8 @@ net::Awaitable<void> compare_members(Link* link, std::vector<Copy*> copies, Audi
 }
 
 // Returns whether the standby's source cluster accepts a transaction of the given size. etcd does not report its
-// limits, so this is how the standby finds out whether clients may be sending larger requests than it would accept
-// itself. The transaction has only comparisons, so it changes nothing.
+// limits, so the standby uses this test to find out whether they are higher than its own. The transaction has only
+// comparisons, so it changes nothing.
 net::Awaitable<bool> takes_txn(Link* link, std::uint64_t ops, std::uint64_t value_bytes) {
   pb::TxnRequest request;
   for (std::uint64_t i = 0; i < ops; ++i) {
@@ -264,9 +266,10 @@ net::Awaitable<Reach> probe_source(const LinkContext* context) {
   Link link(*context);
   Reach reach{.knows_members = !context->advertised->empty(), .can_ask = !context->source.endpoints.empty()};
   Round round(link, std::bind_front(probe_address, &link, &reach));
-  // Besides the configured endpoints, probe the addresses that the source cluster's members advertise, and collect
-  // those results in `beyond`. A response from such an address proves that the source is running. A timeout is ignored,
-  // because the address may be in a network that the standby can never reach.
+  // Also probe the addresses that the source cluster's members advertise, in addition to the configured endpoints. A
+  // response from an advertised address proves that the source is running. A timeout there means nothing, because the
+  // address may be in a network that the standby can never reach. So these probes use a separate result, of which only
+  // `answering` is kept.
   Reach beyond;
   Round of_advertised(link, std::bind_front(probe_address, &link, &beyond));
   net::TaskGroup tasks(context->tasks.executor());

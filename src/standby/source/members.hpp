@@ -1,7 +1,6 @@
-// The queries that a standby sends to every member of the source cluster that it replicates, whereas its other requests
-// go to just one. Each address of source_endpoints is tried first. A member that is not found there is tried at the
-// URLs that it advertises. These functions never fail: their results state what they could not find out. They run on
-// the reactor thread.
+// These functions query every member of a standby's source cluster. They first try the addresses in the option
+// source_endpoints. If a member is not reached that way, they try the URLs that it advertises. The functions never
+// fail: their results state what they could not find out. They run on the reactor thread.
 #pragma once
 
 #include "standby/source/link.hpp"

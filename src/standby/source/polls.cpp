@@ -56,13 +56,15 @@ net::Awaitable<Answer<void>> add_alarms(Connection* connection, const pb::Status
   co_return Answer<void>();
 }
 
-// Adds the source cluster's compaction revision to `view` if it is beyond the standby's (`own`). etcd reveals that
-// revision only when it refuses a watch that starts before it. If etcd accepted the watch instead, it would read its
-// whole history. So first read at `own`: only if that fails as compacted is the watch certain to be refused.
+// Stores the source cluster's compaction revision in `view`, if it is higher than `own`, the standby's compaction
+// revision.
+//
+// etcd reveals its compaction revision only when it rejects a watch as compacted. An accepted watch would be expensive,
+// because etcd would read its whole history. So the function first reads at revision `own`, and opens the watch only
+// after a "compacted" error.
 net::Awaitable<Answer<void>> add_compaction(Connection* connection, kv::Revision own, SourceView* view) {
-  // If `own` is beyond the source cluster's current revision, the source cannot have compacted further, and a read at
-  // `own` would fail. This can happen after a forced promotion, once the former standby has made and compacted its own
-  // writes.
+  // `own` is this cluster's compaction revision. After a forced promotion, it can exceed the former source cluster's
+  // current revision. The source then has no newer compaction to report, and a read at `own` would fail.
   if (own > view->sighting.revision) co_return Answer<void>();
   pb::RangeRequest range;
   range.set_key(std::string(1, '\0'));
@@ -196,9 +198,9 @@ net::Awaitable<Answer<FenceView>> fence_view_of(Link* link, action::LookAtFence 
     if (!refuses) co_return refuses.error();
     view.is_fenced = *refuses;
   }
-  // The standby keeps its former source cluster read-only with a CORRUPT alarm. If that alarm is missing, return at
-  // once, so that the standby can raise it again. Listing the leases first could take long, and the source accepts
-  // writes in the meantime.
+  // A promoted standby keeps its former source cluster read-only with a CORRUPT alarm. If that alarm is missing, the
+  // source accepts writes, and the caller must raise the alarm again quickly. So skip the listing of leases below,
+  // which can take long.
   if (!view.is_fenced || !look.lists_leases) co_return view;
   SourceView listed;
   if (auto added = co_await add_leases(link, connection, &listed); !added) co_return added.error();
@@ -243,7 +245,7 @@ net::Awaitable<Answer<void>> change_alarm(pb::AlarmRequest::AlarmAction action, 
   co_return failure;
 }
 
-// Raises the CORRUPT alarm at the standby's source cluster, and checks that this cluster now refuses writes. If etcd
+// Raises the CORRUPT alarm at the standby's source cluster, and checks that the source now refuses writes. If etcd
 // lists the alarm but still accepts writes, the alarm is cleared and raised once more.
 net::Awaitable<Answer<void>> fence(std::uint64_t id, Connection* connection) {
   for (const bool is_first : {true, false}) {

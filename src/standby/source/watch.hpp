@@ -1,6 +1,9 @@
-// SourceWatch is the watch of all keys through which a standby replicates its source cluster. It does not request
-// fragments, because etcd takes minutes to fragment a large revision. Instead it splits each response itself as the
-// bytes arrive, which also bounds its memory and its work in each reactor iteration. It runs on the reactor thread.
+// A standby replicates its source cluster by watching all keys. SourceWatch is the client side of that watch, and runs
+// on the reactor thread.
+//
+// SourceWatch does not ask etcd to fragment responses, because etcd takes minutes to fragment a large revision.
+// Instead, it splits each response as the bytes arrive. This also bounds the memory use and the work in each reactor
+// iteration.
 #pragma once
 
 #include "standby/source/connection.hpp"
