@@ -11,7 +11,7 @@
 namespace whitewater::status {
 
 // How long a member must be missing from discovery before it counts as scaled in. A pod that is being replaced has no
-// address for some seconds, or longer on a slow volume, and DNS caches that answer for up to 30 s.
+// address for some seconds, or longer on a slow volume. A DNS cache may then hide the new address for up to 30 s more.
 inline constexpr std::int64_t absent_ms_min = 60'000;
 
 // The last-resort advice that `whitewater doctor` appends whenever it reports that the cluster has lost its majority.

@@ -70,13 +70,12 @@ inline constexpr CallClass keys = client | Obstacle::standby_loading;
 // The states in which a member refuses to save a snapshot. `diverged` (a forked log) and `outranked` (a duplicate
 // cluster that must be discarded) are left out on purpose, so that an operator can save the data before deleting it.
 inline constexpr CallClass snapshot = client | Obstacle::disputed | Obstacle::read_only;
-// The states in which a member refuses writes. A standby cluster does not refuse them, because it forwards them to the
-// cluster that it replicates.
+// The states in which a member refuses writes: all states that block a snapshot, plus those that block every method
+// (`any`). Being a standby is not among them, because a standby forwards writes to its source cluster.
 inline constexpr CallClass write = snapshot | any;
 inline constexpr CallClass backup = write | Obstacle::standby_loading;
-// The member states that block two kinds of requests: changes to users, and changes to the CORRUPT alarm that blocks
-// writes. Being a standby is one of these states, because a standby forwards only ordinary writes to its source
-// cluster.
+// The states in which a member refuses requests that change users or the CORRUPT alarm. They include being a standby,
+// because a standby cannot forward these requests to its source cluster.
 inline constexpr CallClass never_forwarded = client | any | Obstacle::standby;
 
 }  // namespace calls
@@ -93,11 +92,11 @@ inline constexpr CallClass served_anyway =
     // reads go through the leader, or through a standby's source cluster, so they either succeed correctly or fail.
     Obstacle::stale_standby | Obstacle::not_member | Obstacle::learner | Obstacle::no_leader | Obstacle::behind |
     Obstacle::disk_stalled |
-    // A member with a damaged record or a failed store read keeps serving, because only the requests that touch the
-    // faulty record fail.
+    // A damaged record or a failed store read affects only the requests that touch that record. The member keeps
+    // serving all others.
     Obstacle::damage_reported | Obstacle::store_failed |
-    // `unchecked` means that the member's store has not been compared with its peers' since startup. This state need
-    // not refuse requests itself, because the member also stays in the state `catching_up` until the comparison ends.
+    // `unchecked` means that the member is waiting for the startup comparison of its store with its peers' stores.
+    // Requests are refused during that wait anyway, because the member also has the state `catching_up`.
     Obstacle::unchecked |
     // `overloaded` and `draining` refuse nothing, because the member should serve its existing clients as long as it
     // can. Its failing readiness probe directs new clients to other members.

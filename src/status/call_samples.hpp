@@ -1,7 +1,9 @@
-// CallSamples keeps a random sample, of bounded size, of the keys that a member's clients have recently requested. It
-// is needed because reads and failed writes leave no trace in the store. The more a request costs, the more likely it
-// is to be kept, so a few large range reads are not lost among many small reads (priority sampling, by Duffield, Lund
-// and Thorup). It does no I/O. KvService owns it and uses it on the replica's thread.
+// CallSamples keeps a bounded random sample of a member's recent client requests, with their keys. Reads and failed
+// writes leave no trace in the store, so only this sample shows their load.
+//
+// Expensive requests are more likely to be kept, so a few large range reads are not lost among many small reads. The
+// method is priority sampling, by Duffield, Lund and Thorup. The class does no I/O, and KvService uses it on the
+// replica's thread.
 #pragma once
 
 #include <cstdint>
@@ -41,8 +43,9 @@ class CallSamples {
   };
   struct Sample {
     std::vector<Call> calls;  // The sampled requests, as a min-heap ordered by priority.
-    // The highest Call::priority (a request's cost divided by a random number) among the requests dropped from `calls`.
-    // A new request is kept only if its priority is higher.
+    // A request enters the sample only if its priority exceeds this threshold. Priorities are random, but weighted by
+    // the request's cost. When the sample overflows, the request with the lowest priority is evicted, and its priority
+    // becomes the threshold.
     double threshold = 0;
     base::Duration length{0};
   };

@@ -1,7 +1,6 @@
-// The JSON encoding of the members' damage reports. It is the response of /whitewater/check, and is also part of the
-// cluster overview. The member that gets the request writes it, and `whitewater check` reads it, both from the same
-// list of fields. A report contains file names, offsets and revisions, but never a key. The functions do no I/O and may
-// run on any thread.
+// The JSON encoding of the members' damage reports. This JSON is the response of /whitewater/check, and is also part of
+// the cluster overview. The server's encoder and the parser in `whitewater check` share one list of fields. A report
+// contains file names, offsets and revisions, but never a key. The functions do no I/O and may run on any thread.
 #pragma once
 
 #include <optional>

@@ -108,8 +108,8 @@ constexpr CheckRow check_rows[] = {
     {"not_draining", "process", "it was asked to stop or to drain; a restart makes it ready again"},
 };
 
-// If fewer than a majority of the voters respond, adds that fact to `finding`, and replaces `finding.next_step` with
-// advice on how to regain a majority. Without one, no leader can be elected and no member can be added or removed.
+// If fewer than a majority of the voters respond, adds that fact to `finding`. It also replaces `finding.next_step`
+// with advice on how to regain a majority, because no other remedy works until then.
 void explain_lost_majority(const DoctorInput& in, Finding& finding) {
   const auto votes = [](const DoctorInput::Peer& peer) {
     return peer.is_reachable && peer.role != MemberRole::learner && peer.role != MemberRole::damaged;
@@ -148,8 +148,8 @@ bool is_consequence(std::string_view check, const DoctorInput& in, const AbsentM
   // `is_outranked` means that two clusters have formed where there should be one, and that this member's cluster must
   // be discarded. The usual advice for a missing leader, to force a new cluster from this member, would then be wrong.
   if (check == "leader" && in.health.serving.is_outranked) return true;
-  // If the members' logs have forked, judge_histories() reports that as the cause. The usual advice for these checks
-  // could destroy one of the two histories.
+  // A forked log also makes the checks `leader`, `serving` and `applied` fail. judge_histories() reports the fork
+  // itself. The usual advice for those three checks could destroy one side's data, so suppress it.
   if (in.health.serving.is_diverged && (check == "leader" || check == "serving" || check == "applied")) return true;
   // Without a leader, a member cannot learn the cluster's commit index, so it cannot catch up.
   if (check == "applied" && !in.health.is_leader_known) return true;
@@ -291,8 +291,8 @@ void add_discovery(const DoctorInput& in, Findings& findings) {
     findings.push_back({Severity::ok, discovery_subject, "no discovery: " + discovery.reason, {}});
     return;
   }
-  // A discovery failure is only a warning once the cluster has formed. The cluster then knows its members, and needs
-  // discovery only for members that move or join.
+  // A discovery failure is a problem while this member is still looking for its cluster. Afterwards it is just a
+  // warning, because the member then needs discovery only for peers that move or join.
   const Severity severity = is_waiting_for_cluster(in) ? Severity::problem : Severity::warning;
   for (const std::string& problem : discovery.access_problems) {
     findings.push_back({discovery.is_known ? Severity::warning : severity, discovery_subject, problem,

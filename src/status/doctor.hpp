@@ -46,8 +46,8 @@ struct DoctorInput {
     // general advice.
     std::string next_step;
     bool is_removed = false;  // True if this member was removed from its cluster.
-    // True if this member is bootstrapping, or has bootstrapped since its start, with a number of initial members that
-    // it inferred from the peers that it saw.
+    // True if the number of initial members was inferred from the discovered peers instead of being configured. It is
+    // set only if the bootstrap took place since this process started.
     bool is_inferred = false;
     // True if this member waits because its data belongs to another namespace. `health.phase_text` has the details.
     bool is_foreign = false;
@@ -66,8 +66,8 @@ struct DoctorInput {
     // True if this member has just started or the discovery results have just changed, so that more peers may still
     // appear.
     bool is_settling = false;
-    // True if discovery is expected to list every member. It is false for a peers file, which may list only the pods
-    // that started earlier, and if the operator adds members by hand.
+    // True if discovery is expected to list every member. It is false if the operator adds members by hand. It is also
+    // false for a peers file, which may list only the pods that started earlier.
     bool names_everybody = true;
     bool is_known = false;  // True once a discovery lookup has succeeded.
     // The time since the last successful lookup, or since the member's start if none has succeeded.
@@ -85,8 +85,8 @@ struct DoctorInput {
     // A warning that the data directory is on a file system that may lose synced data, such as a network or FUSE mount.
     // It is empty if there is no such risk.
     std::string sync_risk;
-    // A warning that this member's disk has gone back to an older state and lacks log entries that it once had. It is
-    // empty unless the member has detected that since its start.
+    // A warning that this member's disk has gone back to an older state and has lost log entries. It is empty if the
+    // running process has detected no such loss.
     std::string returned;
     // A warning about running out of space on a copy-on-write file system, or empty if there is no such risk.
     std::string space_risk;
@@ -172,8 +172,8 @@ struct DoctorInput {
     // The last client that was cut off to free memory, usually because it had stopped reading. It is empty if none was
     // cut off recently.
     std::string evicted;
-    // True if the client in `evicted` was disconnected to free memory for the store's growing key index. False if it
-    // was cut off because it had stopped reading its responses.
+    // The reason why the client in `evicted` was disconnected. True means that the store's key index needed the
+    // client's memory. False means that the client had stopped reading its responses.
     bool was_dismissed = false;
   };
   struct Quotas {

@@ -1,7 +1,9 @@
 // The response to GET /whitewater/door, which tells a command-line client how to use the member's local Unix socket.
-// The code calls that socket the door (net/http/local_door.hpp). The path needs no authentication, because it reveals
-// nothing new over the network: the metrics already show the member's id, and the probes show whether there is a
-// leader. Both the member and the client use these functions, which do no I/O.
+// The code calls that socket the door (net/http/local_door.hpp). Both the member and the client use these functions,
+// which do no I/O.
+//
+// The path needs no authentication. Over the network it returns only the member's id and whether logins work now.
+// Anybody can already learn that from /metrics and /readyz.
 #pragma once
 
 #include <optional>

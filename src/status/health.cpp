@@ -21,8 +21,9 @@ namespace {
 using Text = std::string;
 using CheckFunction = Text (*)(const HealthInput&);
 constexpr std::size_t obstacles_per_check_max = 7;
-// One named check of a probe. A readiness check has no `function`, and instead reports the first of its `obstacles`
-// that applies. This ensures that the readiness probe reports only states that availability.hpp defines.
+// One named check of a probe. A check either calls `function`, or fails if the member is in one of the states in
+// `obstacles`. Readiness checks must use `obstacles`, so that every reason for being unready is defined in
+// availability.hpp.
 struct Check {
   std::string_view name;
   CheckFunction function = nullptr;
@@ -104,7 +105,7 @@ constexpr Check initial_check{"initial_check", nullptr, {Obstacle::unchecked}};
 constexpr Check disk_check{"disk", nullptr, {Obstacle::disk_stalled}};
 constexpr Check not_draining_check{"not_draining", nullptr, {Obstacle::draining}};
 
-// The checks of /readyz. Those that etcd also has come in etcd's order.
+// The checks of /readyz. The checks that also exist in etcd are listed in the same order as there.
 constexpr std::array readyz_checks{
     data_corruption_check, serializable_read_check, non_learner_check, serving_check, member_check,
     leader_check,          applied_check,           initial_check,     disk_check,    not_draining_check};
@@ -264,9 +265,8 @@ Text refusal_of_clients(const HealthInput& input) {
   for (const Check* check : {&serializable_read_check, &serving_check, &not_draining_check}) {
     if (Text error = check->run(input); !error.empty()) return error;
   }
-  // The checks above miss the reasons for which a member refuses clients before it has caught up with its leader, such
-  // as auth that is still being enabled. ServingState makes the actual decision to refuse, so get those reasons from
-  // there.
+  // A member that has not caught up with its leader may refuse clients even though the checks above pass. For example,
+  // auth may still have to be enabled. So also consult ServingState, which is what actually refuses requests.
   switch (input.serving.obstacle_to(calls::keys | Obstacle::enabling_auth)) {
     case Obstacle::none:
       return {};
@@ -304,8 +304,8 @@ api::HttpAnswer health_answer(const Probe& probe, const HealthInput& input) {
 
 }  // namespace
 
-// States that depend on whether auth is on, or on whether this cluster is a standby copy of another, are reported only
-// after the member has caught up. Until then, its store may be out of date on both points.
+// The obstacles `enabling_auth`, `standby_loading` and `stale_standby` are reported only after the member has caught
+// up. They are derived from the store, which may be out of date until then.
 std::string report_of(Obstacle obstacle, const HealthInput& in) {
   const ServingState& state = in.serving;
   const auto when = [](bool applies, std::string_view text) { return applies ? Text(text) : Text(); };

@@ -59,7 +59,7 @@ struct HealthInput {
   bool is_draining = false;
   ServingState serving;
   std::int64_t applied_lag_ms = 0;  // The age of the oldest entry that is known to be committed but is not applied yet.
-  // The applied and committed indexes are used only in the message that the member is catching up.
+  // The applied index and the commit index. They are used only to show the progress in the "catching up" message.
   std::uint64_t applied_index = 0;
   std::uint64_t committed_index = 0;
   // The time since the event loop last ran its periodic tick. A large value means that the loop was stalled.
@@ -138,8 +138,8 @@ struct CheckResult {
 // draining or overloaded, if its log conflicts with the other members' logs, or if it belongs to a duplicate cluster
 // that must be discarded.
 [[nodiscard]] bool sends_clients_away(const HealthInput& input);
-// Returns true if this member knows that its cluster is a standby which is still loading its copy of the cluster that
-// it replicates. The member can know that only after it has caught up with its own leader.
+// Returns true if this member's cluster is a standby that is still loading data from its source cluster. Returns false
+// until the member has caught up with its leader, because its view of the load may be out of date.
 [[nodiscard]] inline bool is_known_to_load(const HealthInput& in) {
   return in.serving.is_loading && in.serving.has_caught_up;
 }

@@ -18,8 +18,8 @@ std::string describe_holdings(const std::string& name, const DoctorInput::Holdin
 }
 
 // Returns true if the member with `name` and `address` replaces `peer`, or is replaced by it. Two such members share
-// their name or their address. With discovery by one DNS name only the name counts, because an unrelated member may
-// get the address of an earlier one.
+// their name or their address. The address is ignored for the discovery method "dns-name", because an unrelated member
+// may then reuse an old address.
 bool takes_same_place(const DoctorInput& input, const DoctorInput::Peer& peer, const std::string& name,
                       const std::string& address) {
   const bool are_addresses_reused = input.discovery.method == "dns-name";
@@ -44,9 +44,9 @@ std::vector<std::string> lasting_peer_names(const DoctorInput& input) {
       names.push_back(peer.name);
       continue;
     }
-    // If peers are discovered through one DNS name, a member that a scale-in has removed stays in the Raft
-    // configuration as a learner for a while. So in that mode, an unreachable learner does not count towards the
-    // cluster's size.
+    // With the discovery method "dns-name", a scale-in leaves the stopped member in the Raft configuration for a while,
+    // as a learner. So with that method, an unreachable learner is assumed to be scaled in, and does not count towards
+    // the cluster's size.
     const bool is_scaled_in = input.discovery.method == "dns-name" && !peer.votes;
     // An old member and the new one that replaces it can both be unreachable, for example while the new one restarts.
     // The cluster will keep only one of them, so the pair counts as one member in the cluster's size.

@@ -30,8 +30,8 @@ struct MemberStats {
   std::vector<MemoryShare> shares;
   std::int64_t revision = 0;  // The store's current revision, or 0 if this member has no cluster yet.
   std::uint64_t keys = 0;
-  // The time of the last verification that a continuous backup has reported to this member, or 0 if there was no
-  // report.
+  // The Unix time up to which the continuous backup is known to be restorable. It is 0 if the backup has not reported
+  // to this member.
   std::int64_t backup_verified_unix_s = 0;
   std::uint64_t volume_bytes = 0;
   std::uint64_t volume_free_bytes = 0;

@@ -58,8 +58,7 @@ struct MemberRow {
   // The Unix time in seconds at which the member will be removed if it stays unresponsive, or 0 if no removal is
   // planned.
   std::int64_t removed_at = 0;
-  // The first pod ordinal of the StatefulSet, if the member that serves GET /whitewater/members may read it from
-  // Kubernetes.
+  // The ordinal at which the StatefulSet's pods start, or nullopt if it is unknown.
   std::optional<std::uint32_t> first_ordinal;
   // The removals of unresponsive members that the leader plans. It is empty unless this MemberRow describes the leader.
   std::vector<FutureRemoval> removals;
@@ -71,8 +70,8 @@ struct MemberRow {
   // member's log has forked from its own.
   std::int64_t revision = 0;
   std::uint64_t keys = 0;
-  // The time of the last verification that `whitewater backup` has reported to this member, or 0 if there was no
-  // report.
+  // The Unix time up to which the continuous backup is known to be restorable. It is 0 if the backup has not reported
+  // to this member.
   std::int64_t backup_verified_unix_s = 0;
   // The member's MemberStats as a JSON object. It is empty if the stats were not requested or not provided.
   std::string stats{};

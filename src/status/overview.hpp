@@ -26,7 +26,7 @@ struct Overview {
 struct Quorum {
   std::size_t voters = 0;
   std::size_t answering = 0;  // The number of voters that respond.
-  // The number of further voters that may fail without losing the majority. A voter that is not ready already counts as
+  // The number of further voters that may fail before the cluster loses its majority. An unready voter is counted as
   // failed, because it may lag behind or be about to stop.
   std::size_t failure_tolerance = 0;
 };

@@ -14,9 +14,9 @@ struct VoterPlace {
   std::string node_name;  // The voter's machine, or empty if it is unknown.
 };
 
-// Returns a warning for a machine, and one for a zone, whose failure would leave the cluster without a majority. The
-// zone is left out if its voters all run on the machine that is already reported. Returns no warnings if there are
-// fewer than three voters.
+// Returns a warning if the failure of one machine would leave the cluster without a majority. Returns another warning
+// if the same is true of one zone, unless that zone's voters all run on the reported machine. Clusters with fewer than
+// three voters get no warnings.
 [[nodiscard]] std::vector<std::string> placement_risks(std::span<const VoterPlace> voters);
 
 }  // namespace whitewater::status

@@ -34,8 +34,8 @@ double read_pass(const ServerSnapshot& snapshot) {
   return static_cast<double>(snapshot.damage.*Pass.*Member);
 }
 
-// The metrics that are read from a ServerSnapshot. Some values that only grow are exported as gauges, because etcd does
-// so. Dashboard queries would work with counters too, but a check of metric types would notice the difference.
+// The metrics that are read from a ServerSnapshot. Each of etcd's metrics keeps the type that it has in etcd, for tools
+// that check metric types. That is why a few ever-growing values are gauges instead of counters.
 constexpr SnapshotRow snapshot_rows[] = {
     {"etcd_server_has_leader", "1 while this member knows a leader.", false, read_member<&ServerSnapshot::has_leader>},
     {"etcd_server_is_leader", "1 while this member leads.", false, read_member<&ServerSnapshot::is_leader>},

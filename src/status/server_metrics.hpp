@@ -93,8 +93,8 @@ struct ServerSnapshot {
   std::uint64_t connections_silent = 0;
   std::uint64_t accept_errors = 0;
   std::uint64_t http_bad_requests = 0;
-  // The number of requests and watches that were refused because of their size or a lack of memory. It leaves out the
-  // gRPC calls that end with RESOURCE_EXHAUSTED in on_handled(), which counts those itself.
+  // The number of requests and watches that were refused because of their size or a lack of memory. gRPC calls that
+  // fail with RESOURCE_EXHAUSTED are not included, because on_handled() counts them separately.
   std::uint64_t refused_beside_calls = 0;
   std::uint64_t peer_bad_frames = 0;
   std::uint64_t peer_misrouted_messages = 0;

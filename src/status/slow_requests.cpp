@@ -35,8 +35,9 @@ void fields(Fields& io, SlowRequest& request) {
 }
 
 const SlowRequest::StageTime* longest_stage(const SlowRequest& request) {
-  // The stage `commit` includes `log_write` and `replicate`, so it would always beat them as the longest stage. Count
-  // only half of its time, so that it wins only if neither of those two explains the delay.
+  // Find the stage that best explains why the request was slow. The stage `commit` includes `log_write` and
+  // `replicate`, so it is always longer than they are. Count only half of its time, so that the more specific stage is
+  // chosen if it took most of that time.
   const auto weight = [](const SlowRequest::StageTime& time) { return time.stage == "commit" ? time.us / 2 : time.us; };
   const auto longest = std::ranges::max_element(request.stages, {}, weight);
   return longest != request.stages.end() ? &*longest : nullptr;

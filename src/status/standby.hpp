@@ -49,8 +49,8 @@ struct StandbyOrder {
   // For the action `status`: true if the response should include examples of the keys that clients still access
   // directly at the standby's source cluster.
   bool names_keys = false;
-  // True if a follower sends this `status` request to its leader. The response then includes StandbyLeader::writers and
-  // StandbyLeader::source_urls. The follower keeps them, so that they are not lost if it becomes the leader.
+  // A follower sets this in a `status` request to get StandbyLeader::writers and StandbyLeader::source_urls from the
+  // standby's leader. Both exist only in memory, so each follower keeps a copy in case it becomes the next leader.
   bool recalls = false;
   // True if the operator asserts that the source cluster is stopped. A forced promotion needs this if no member can
   // query the source.
@@ -83,10 +83,10 @@ struct StandbyLeader {
   // True if the standby's source cluster has a CORRUPT alarm. The alarm that the standby itself raises there, to block
   // writes when it takes over, does not count.
   bool has_source_alarm = false;
-  // After this standby cluster has taken over, a message for the operator on whether the cluster that it replicated
-  // still runs, and whether writes there are blocked.
+  // A message for the operator about the former source cluster of a promoted standby. It says whether the source still
+  // runs, and whether its writes are blocked.
   std::string guard{};
-  // After this standby cluster has taken over, true if the cluster that it replicated is considered to be shut down.
+  // True if this standby has been promoted and its former source cluster is considered to be shut down.
   bool is_source_gone = false;
   // Descriptions of the clients that bypass this standby and use its source cluster directly. These texts and `caveats`
   // mention the clients' keys only in the response to an operator's command (StandbyOrder).
@@ -120,8 +120,8 @@ enum class StandbyPhase : std::uint8_t {
   promoted,
   starting,  // The standby has not begun its first load from the source cluster.
   loading,
-  // The option source_endpoints names a cluster to replicate, but this cluster refuses to copy it because it already
-  // has data of its own.
+  // The option source_endpoints is set, but this cluster already has data of its own. It therefore refuses to become a
+  // standby.
   refused,
   unknown,  // A later version has reported a phase that this version does not know.
 };
@@ -159,16 +159,17 @@ struct StandbyReport {
   bool is_restored = false;
   // True if the cluster that this standby replicates requires client certificates, but this member's listeners do not.
   bool lacks_certificates = false;
-  // True if this member serves clients that present no certificate, although the cluster that it replicates requires
-  // one. The option allow_open_standby permits that.
+  // True if the standby's source cluster requires client certificates, but the option allow_open_standby lets this
+  // member serve clients without one.
   bool is_open = false;
   std::optional<StandbyLeader> leader{};
 
   // Returns true while this cluster is a standby, which means that its source cluster is the one that commits writes.
   [[nodiscard]] bool is_standby() const;
   [[nodiscard]] bool is_promoted() const { return phase == StandbyPhase::forced || phase == StandbyPhase::promoted; }
-  // Returns what keeps this standby from being a good copy of its source. After a promotion, it returns what keeps this
-  // cluster from being the only active one. Returns an empty string if there is no problem.
+  // Returns a description of the current problem, or an empty string if there is none. For a standby, a problem is
+  // anything that disturbs replication from the source cluster. After a promotion, it is a sign that the former source
+  // may still be in use.
   [[nodiscard]] std::string problem() const;
 };
 
@@ -179,7 +180,8 @@ struct ComparedPage {
   // The number of keys that were compared between the standby and its source cluster for one response. `whitewater
   // standby verify` requests the comparison in pages of keys.
   std::uint64_t keys = 0;
-  // The number of the standby's keys that were left to compare, including those of this page.
+  // The number of the standby's keys from the start of this response's key range to the end of the key space. It shows
+  // how much of the comparison with the source cluster remains.
   std::uint64_t keys_left = 0;
   std::uint64_t difference_count = 0;
   std::vector<std::string> differences{};  // Descriptions of the first differences, up to `differences_max`.
