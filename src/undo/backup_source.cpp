@@ -74,9 +74,9 @@ class BackupState final : public State {
   std::optional<backup::Time> received_at_;
 };
 
-// Visits the changes that the snapshot `file` holds for the revisions in `span`. If the snapshot has compacted the
-// first revisions of `span`, `fill` is called first to supply them. Returns the part of `span` after the last revision
-// visited, which the caller must read elsewhere.
+// Calls `visit` for each change in the snapshot `file` whose revision is within `span`. The start of `span` may be
+// missing from the snapshot because of compaction, and `fill` is then called first for that part. Returns the rest of
+// `span`, which the caller must read elsewhere.
 Span read_snapshot(const backup::SnapshotFile& file, kv::Revision revision, Span span, const Observer& observer,
                    const VisitChange& visit, const FillSpan& fill) {
   const Span held{std::max(span.after, file.compacted()), std::min(span.until, revision)};
@@ -199,12 +199,13 @@ Dated FolderSource::revision_at(backup::Time time, std::optional<kv::Revision> p
   }
   if (moment.is_behind)
     return {revision, fmt::format("{} was still catching up at that time, at revision {}", name(), revision)};
-  // If the backup received nothing around `time`, either the backup was down or the cluster was idle. The cluster was
-  // idle if the next incremental backup is still at `revision`. If there is no next one, the live cluster's revision
-  // decides.
+  // `revision` is certainly right for `time` if the cluster had no writes afterwards. That is the case if the next
+  // incremental backup has the same revision. If there is no next one, compare with the live cluster's current revision
+  // instead.
   const bool is_unchanged = revision == (moment.next_time ? moment.next_revision : present.value_or(0));
-  // Check that the backup had no outage between receiving `revision` and receiving the next changes. After an outage,
-  // changes made before `time` arrive with a later timestamp, so `revision` could be too old.
+  // Check that the next incremental backup followed without an outage. A change is stamped with the time at which the
+  // backup receives it. After an outage, changes from before `time` would have a later stamp, and `revision` would
+  // wrongly exclude them.
   const bool has_kept_up = moment.next_time && moment.is_current_at(*moment.next_time);
   if (is_unchanged || moment.time == time || (moment.obstacle.empty() && has_kept_up)) return {revision};
   const std::string next =

@@ -15,12 +15,13 @@ struct Dated {
   // The revision that corresponds to a wall-clock time given by the user: the newest one that a continuous backup had
   // recorded by then.
   kv::Revision revision = 1;
-  // Why the cluster may already have been past `revision` at the time that the user asked for, such as a gap in the
-  // backup. It is empty if `revision` is certain.
+  // A warning that `revision` may be too old for the requested time, with the reason. For example, the backup may have
+  // a gap at that time. The text is empty if `revision` is certain.
   std::string doubt{};
 };
 
-// A callback that supplies the changes in a range of revisions from another source, when the backup lacks them.
+// A callback for a range of revisions that is missing from the backup. The callback must get that range's changes
+// elsewhere, for example from the live cluster.
 using FillSpan = std::function<void(Span)>;
 
 class BackupSource {

@@ -13,8 +13,8 @@ constexpr std::size_t first_key_bytes_max = 200;
 // The maximum number of bursts (periods of unusually frequent changes) to report. It applies separately to added,
 // changed and deleted keys.
 constexpr int bursts_max = 5;
-// The number of rates of key changes that the search for bursts tries as a threshold. The first is the average rate,
-// and each further one is twice as high.
+// The search for bursts looks for periods in which the rate of key changes exceeds a threshold. It tries this many
+// thresholds, starting at the average rate and doubling each time.
 constexpr int thresholds = 40;
 constexpr double burst_changes_min = 10;
 constexpr double density_ratio_min = 3;
@@ -35,9 +35,10 @@ constexpr double neighbour_chance_max = 0.05;
 // picks the burst that is least likely to be chance, and then repeats the search without it.
 class BurstSearch {
  public:
-  // `ticks` holds the number of key changes per revision, in a history that has `revisions` revisions and ends at
-  // `last`. The constructor computes the weights for distance(), so that revisions and elapsed time each contribute
-  // half of the history's length. A revision without a timestamp is assumed to take the average time.
+  // `ticks` holds the number of key changes per revision. The history has `revisions` revisions and ends at `last`.
+  //
+  // The search measures the length of a period both in revisions and in time. The constructor scales the two measures
+  // so that they have equal weight in distance(). A revision without a timestamp is assumed to take the average time.
   BurstSearch(const std::vector<Stretch>& ticks, kv::Revision revisions, const Stretch::End& last)
       : ticks_(ticks),
         is_taken_(ticks.size()),
@@ -134,14 +135,14 @@ class BurstSearch {
   }
 
   const std::vector<Stretch>& ticks_;
-  // `ticks_` holds the number of key changes per revision. For each of its elements, this is true once the search has
-  // assigned the element to a burst of unusually frequent changes.
+  // For each element of `ticks_`, whether it has been assigned to a burst (a period of unusually frequent key changes).
   std::vector<bool> is_taken_;
   // For each element of `ticks_`, whether it is in the same burst of changes as the previous element.
   std::vector<bool> continues_;
   double per_revision_;
   double per_ms_;
-  // The length of the history outside the bursts of key changes found so far, in the units of distance().
+  // The combined length of the periods with a normal rate of key changes, as measured by distance(). It starts as the
+  // length of the whole history, and each detected burst is subtracted.
   double length_;
   // The number of key changes outside the bursts found so far. Divided by `length_`, it gives the normal rate of
   // changes.

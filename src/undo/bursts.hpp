@@ -21,8 +21,8 @@ struct Stretch {
     // The time from the first timestamped change passed to Tally::add() until `revision`. It never decreases, even if
     // the clock went back.
     std::int64_t elapsed_ms = 0;
-    // The number of revisions of unknown duration between the first change passed to Tally::add() and `revision`. A
-    // duration is unknown if a timestamp is missing.
+    // The number of revisions up to `revision` that are not accounted for in `elapsed_ms`, because their timestamps are
+    // missing.
     kv::Revision untimed = 0;
   };
   Kind kind = Kind::added;

@@ -56,8 +56,8 @@ class Cluster {
   // Calls `visit` for each change in `span` to a key within `ranges`, oldest first. It may also visit other keys, so
   // the caller must filter them.
   void read_changes(const std::vector<KeyRange>& ranges, Span span, const VisitChange& visit);
-  // Returns true if read_changes() may have missed changes. It reads them through a watch, and sometimes cannot confirm
-  // that the watch has caught up. It then stops as soon as no event has arrived for a while.
+  // Returns true if read_changes() may have missed changes. That function reads the history through a watch. If it
+  // cannot confirm that the watch has caught up, it assumes so after a period without events.
   [[nodiscard]] bool has_guessed_an_end() const { return has_guessed_an_end_; }
   // Returns true if the server is assumed to be etcd, because its /version page does not identify it as Whitewater.
   [[nodiscard]] bool is_etcd();

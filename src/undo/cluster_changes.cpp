@@ -14,9 +14,9 @@ namespace whitewater::undo {
 namespace {
 
 constexpr kv::Revision etcd_batch_revisions = 1000;
-// The maximum number of parallel watches for reading a long history. In each scan of its history, etcd sends every
-// watch at most 1,000 revisions. Watches that start 1,000 revisions apart therefore get more out of one scan than a
-// single watch does.
+// The maximum number of parallel watches for reading a long history. etcd scans its whole remaining history to serve
+// lagging watches, but sends each watch only 1,000 revisions per scan. One scan serves all watches, so several watches
+// that start 1,000 revisions apart need fewer scans than a single one.
 constexpr kv::Revision staggered_watches_max = 16;
 // With more key ranges than this, a single watch covers them all, because each watch costs etcd a pass over its
 // history.
@@ -30,17 +30,19 @@ constexpr kv::Revision created_watches_max = 200;
 enum class Ending : std::uint8_t {
   // The response to a progress request shows that the watch has caught up.
   progress,
-  // Detect that a watch has caught up by creating dummy watches, because older etcd versions answer a progress request
-  // even if the watch lags. etcd sends past events in a pass that runs every 0.1 s, and creates no watch during a pass.
-  // So if two dummy watches are created a second apart with no event in between, a complete pass has found nothing left
-  // to send.
+  // Dummy watches show that the real watch has caught up. This is for older etcd versions, which answer a progress
+  // request even if the watch lags.
+  //
+  // etcd sends past events in a pass that runs every 0.1 s, and creates no watch during a pass. So a complete pass lies
+  // between two dummy watches that are created a second apart. If no event arrives between them, nothing is left to
+  // send.
   barrier,
-  // Detect the end of a range of past revisions by watching all keys, so that the range's last revision is certain to
-  // produce an event. This is used with the JSON API, which cannot send a progress request on an open stream.
+  // The watch covers all keys, so every revision produces an event. The event for the last wanted revision then shows
+  // that the watch has caught up. This is used with the JSON API, which cannot send a progress request on an open
+  // stream.
   last_event,
-  // Assume that a watch has delivered all past events once its stream goes silent. This can miss events, so it is used
-  // only if `progress` and `barrier` fail for lack of gRPC, and `last_event` fails for lack of permission to watch all
-  // keys.
+  // The watch is assumed to have caught up once its stream goes silent. This can miss events, so it is the last resort.
+  // It is used only if gRPC is unavailable and the user may not watch all keys.
   silence,
 };
 
@@ -72,14 +74,14 @@ class Replay {
         endpoint, client::request_of(client::reading("/etcdserverpb.Watch/Watch"), creation(first)), target.deadline());
     for (kv::Revision id = 2; id <= watches; ++id) stream.send(creation(first + (id - 1) * etcd_batch_revisions, id));
 
-    // Parallel watches read consecutive ranges of revisions, and their responses may arrive in any order. This map
-    // holds the first response of each, by watch id, until all earlier ranges have been visited.
+    // Parallel watches read consecutive ranges of revisions, but their responses may arrive in any order. This map
+    // buffers the first response of each watch, by watch id, so that the changes can be processed in revision order.
     std::map<std::int64_t, etcdserverpb::WatchResponse> waiting;
     const std::chrono::milliseconds pause(ending_ == Ending::progress ? 50 : 1000 * (endpoint.speaks_grpc ? 1 : 2));
     std::int64_t next_id = 1;
     kv::Revision created = 0;
-    // While the stream is silent, this function creates watches that match no events, to test whether etcd has more to
-    // send (see Ending::barrier). This counts how many of them etcd has confirmed since the last event.
+    // The number of dummy watches that etcd has confirmed since the last event. Two of them in a row prove that etcd
+    // has no more past events to send (see Ending::barrier).
     int barriers = 0;
     for (auto deadline = target.deadline(); done_ < span_.until;) {
       cluster_.observer().on_count("reading the cluster's revisions", static_cast<std::uint64_t>(done_ - span_.after),
@@ -113,9 +115,9 @@ class Replay {
       if (const std::int64_t id = std::max<std::int64_t>(response.watch_id(), 1); id >= next_id)
         waiting.try_emplace(id, std::move(response));
       for (; waiting.contains(next_id); ++next_id) {
-        // The watches on this stream start 1,000 revisions apart, so a response with 1,000 revisions leaves no gap
-        // before the next watch. A shorter response may leave a gap. In that case, return so that the caller continues
-        // on a new stream with a single watch.
+        // The parallel watches start 1,000 revisions apart. A response with a full 1,000 revisions therefore reaches
+        // the start of the next watch. After a shorter response, some revisions in between may be missing. In that
+        // case, return so that the caller continues on a new stream with a single watch.
         is_dense_ = take(waiting.extract(next_id).mapped()) >= etcd_batch_revisions;
         if (!is_dense_ || next_id == watches) return {};
       }

@@ -39,14 +39,14 @@ using SaveValue = std::function<std::uint64_t(std::string_view)>;
 // overwritten. `keys` must be sorted, and each must have its current content in `from` and its target content in `to`.
 // The caller must already have saved the target values.
 [[nodiscard]] Plan plan_of(std::vector<Difference> keys, const State& present, Scope scope, const SaveValue& save);
-// Returns a plan that restores the selected keys to their state in `past`. Saves both the current and the target value
-// of each step.
+// Returns a plan of writes that restore the selected keys to their state in `past`. For each key to be written, it
+// passes both the current value and the target value to `save`.
 [[nodiscard]] Plan make_plan(const State& present, const State& past, Lineage lineage, const Selection& selection,
                              Scope scope, const SaveValue& save);
 
-// Returns a plan that finishes an interrupted `whitewater undo`. `steps` are all writes of the original plan. The
-// result keeps those whose keys still have their original content in `present`, and makes each conditional on the key's
-// current mod revision.
+// Returns a plan that finishes an interrupted `whitewater undo`. `steps` are all writes of the original plan. A write
+// is kept only if its key still has the content that the original plan saw. The kept writes are conditional on their
+// keys' current mod revisions.
 [[nodiscard]] Plan rest_of(std::vector<Difference> steps, const State& present);
 
 // Returns the steps in the order in which to write them. Steps that free space come first, so that a plan whose result

@@ -15,8 +15,8 @@ namespace whitewater::undo {
 
 class Revert {
  public:
-  // If `only` is set, only changes of that kind are reverted. Changes of other kinds are treated as writes by other
-  // clients.
+  // If `only` is set, only changes of that kind are reverted, such as only deletions. Changes of other kinds are
+  // preserved: a key is left alone if such a change came after the one to revert.
   Revert(std::optional<Kind> only, SaveValue save) : only_(only), save_(std::move(save)) {}
 
   // Call this for each change to a selected key within the range of revisions to undo, oldest first. Returns whether
@@ -36,8 +36,8 @@ class Revert {
     // The version of the key to write back. If it is nullopt, the key gets the value that it had before the whole range
     // of revisions to undo.
     std::optional<Version> target;
-    // The key's content after the last of its changes that are to be undone. It is nullopt if no change to this key is
-    // to be undone.
+    // The key's content just after the latest change that will be undone. It is nullopt if no change to this key will
+    // be undone.
     std::optional<Side> result;
     bool is_latest_taken_back = false;
   };

@@ -92,9 +92,9 @@ void Writer::write(const etcdserverpb::TxnRequest& batch) {
       written_.keys += count;
       batch_keys_ = std::min(batch_keys_ + 1, batch_keys_max_);
     } else if (!drop_overtaken(count) && !std::exchange(anchor_, std::nullopt)) {
-      // The transaction's conditions failed, yet a reread shows every key at its expected mod revision. The only mod
-      // revision that can recur is 0 (no such key), so another client must have created a key and deleted it again.
-      // Halve the batch to isolate that key.
+      // The transaction's conditions failed, yet every key now has its expected mod revision again. Mod revisions only
+      // grow, except that a deleted key returns to 0. So another client must have created one of the keys and then
+      // deleted it. Halve the batch to isolate that key.
       halve_or_leave(count, written_.overtaken);
     }
   } catch (const Refusal& refusal) {
@@ -103,8 +103,8 @@ void Writer::write(const etcdserverpb::TxnRequest& batch) {
   }
 }
 
-// A key that has changed but already has the value to be restored counts as written. That happens if the response to an
-// earlier attempt was lost, or if another run of `whitewater undo` wrote the key.
+// A changed key may already hold the value that was to be restored. It then counts as written, not as a conflict. This
+// happens if the response to an earlier attempt was lost, or if another run of `whitewater undo` wrote the key.
 bool Writer::drop_overtaken(std::size_t count) {
   const std::vector<const Difference*> steps(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(count));
   std::vector<Difference> now(count);

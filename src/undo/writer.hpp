@@ -51,10 +51,11 @@ class Writer {
   std::size_t total_;
   std::size_t batch_keys_max_;
   std::size_t batch_keys_;
-  // An extra condition for the next transaction: a key that the previous transaction wrote must be unchanged. It guards
-  // against this sequence: a transaction that recreates deleted keys times out, a retry succeeds, and the user deletes
-  // all the recreated keys. A stalled member could then still execute the first attempt, because its usual condition
-  // "these keys do not exist" holds.
+  // An extra condition for the next transaction: a key that the previous transaction wrote must be unchanged.
+  //
+  // It stops a delayed duplicate of a transaction that recreates deleted keys. Such a transaction otherwise requires
+  // only that its keys do not exist. If the user deleted all restored keys again, the duplicate would bring some back.
+  // With this condition it fails, because the key from the previous transaction is gone too.
   std::optional<etcdserverpb::Compare> anchor_;
   std::uint64_t unchecked_bytes_left_ = 0;  // The bytes that may still be written before etcd's quota is checked again.
   Written written_;
