@@ -79,8 +79,8 @@ class ClientWatches final : public Follower {
   // Queues a progress notification for each watch that has asked for them and has had no event since the previous call.
   void on_progress_time();
   // Call this before the stream closes. The client will resume each watch after the last revision that it has received,
-  // which fails if that revision is compacted. If that would happen to any watch, this function queues a progress
-  // notification. The notification carries the current revision, so the client resumes from there instead.
+  // and that revision may be compacted by now. If so, this function queues a progress notification with the current
+  // revision. The client then resumes from there, instead of failing with a compaction error.
   void prepare_to_resume(const kv::Store& store);
 
   // Does a bounded amount of work, and returns the next response if one is ready.

@@ -77,8 +77,9 @@ bool Delivery::find_cold_records(const kv::Store& store, const Events& events) {
   return !cold_.ids.empty();
 }
 
-// Returns true if the key index shows that the large revision in `selection_` changes none of the watched keys, so that
-// it need not be read. The index can show this for a watch on few keys, unless the revision has been compacted.
+// `selection_` refers to a revision that is too large to hold in memory. Returns true if that revision changes none of
+// the watched keys, so that it need not be read. The check uses only the key index. It returns false if in doubt, for
+// example if the watch covers many keys or the revision is compacted.
 bool Delivery::is_unaffected(const kv::Store& store) const {
   if (selection_ == nullptr) return false;
   const kv::Revision revision = selection_->revision->revision();

@@ -62,8 +62,8 @@ class Delivery {
   // Returns the records that should be loaded into the store's cache before the next step(). Loading them is only an
   // optimization.
   [[nodiscard]] ColdRecords take_cold_records() { return std::exchange(cold_, {}); }
-  // Returns true if the response that step() last returned is all or part of a watch message larger than 16 KiB. Such a
-  // message counts against the memory budget for watch events, and has to wait while that budget is used up.
+  // Returns true if the last response from step() needed room in the memory budget for watch events. Only a message
+  // larger than 16 KiB needs room, whether it is sent whole or in parts.
   [[nodiscard]] bool has_taken_room() const { return has_taken_room_; }
 
  private:

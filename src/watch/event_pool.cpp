@@ -49,9 +49,8 @@ api::SharedEvent EventPool::previous_of(const kv::Store& store, const api::HeldE
   if (!pair) return nullptr;
   api::SharedEvent previous = share({false, std::move(*pair)});
   entry.previous = previous;
-  // Cache the previous value only if `event` is in the shared cache of recent changes, where other watchers will read
-  // it too. An event is counted in `lent_bytes_` exactly when no cache holds it. So this tests that `event` is cached
-  // and `previous` is not yet.
+  // `previous` is the prev_kv value of `event`. Cache it if `event` itself is cached, because other watchers will then
+  // need both. Skip that if `previous` is already cached. Anything that is counted in `lent_bytes_` is in no cache.
   if (!entry.is_counted_in(lent_bytes_) && previous->is_counted_in(lent_bytes_)) keep_previous(previous);
   return previous;
 }

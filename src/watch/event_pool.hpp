@@ -46,8 +46,9 @@ class EventPool {
   void forget_events();
   [[nodiscard]] std::size_t previous_bytes() const { return previous_bytes_; }
 
-  // Returns the counter for the memory that would be freed if all watch clients read their pending events. It includes
-  // each stream's vectors of event pointers. It excludes events that are also cached for other watchers.
+  // Returns the counter for the memory that only the watch streams hold, and that is freed once their clients have read
+  // all pending events. It includes each stream's vectors of event pointers. It excludes the events in the Hub's cache
+  // of recent changes, and the cached prev_kv values.
   [[nodiscard]] base::SharedCount& lent_bytes() { return lent_bytes_; }
 
  private:

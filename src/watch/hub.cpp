@@ -12,7 +12,8 @@ namespace {
 // The number of batch reads after which a single revision counts as too large to hold in memory, and is handled by a
 // LongRevision instead. The value is high enough for the largest transaction.
 constexpr int pieces_per_revision_max = 16;
-// The limit on the changes that a subscriber gets from one read while memory is short.
+// While memory is short, Hub::read() returns at most this many key changes to a watch stream. A larger revision has to
+// wait.
 constexpr std::size_t few_changes = 128;
 constexpr std::size_t recent_bytes_per_previous_byte = 32;
 
@@ -63,14 +64,14 @@ void Hub::advance(const kv::Store& store) {
   try {
     piece = read_store(store, revision_ + 1, told_);
   } catch (const kv::StoreDamage&) {
-    // Do not let StoreDamage propagate, because the replica calls this function while it applies log entries. Each
-    // subscriber hits the same error when it reads these changes itself.
+    // Do not let StoreDamage propagate, because the replica calls this function while it applies log entries. The error
+    // is not lost: the watch streams are told below to read the store themselves, and get the same error then.
     piece.reset();
   }
   if (!piece || piece->is_long) {
-    // Reading the changes after `revision_` has produced nothing to cache. Either the store is damaged, or one revision
-    // is too large, or an installed snapshot lacks that part of the history. Notify all subscribers, which find out the
-    // cause when they read from the store themselves.
+    // The new changes cannot be added to the hub's cache of recent changes. The store is damaged, or one revision is
+    // too large, or an installed snapshot lacks that part of the history. The hub therefore does not know which watch
+    // streams are affected, and tells all of them to read from the store.
     const kv::Revision lost = revision_ + 1;
     if (piece) newest_long_ = piece->upto;
     forget_all(piece ? piece->upto : told_);

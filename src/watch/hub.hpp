@@ -1,7 +1,9 @@
-// The Hub is notified of every new revision of the store. It tells each interested subscriber (Follower, unrelated to
-// the Raft role) at which revision to continue reading. It keeps one copy of the recent changes for all subscribers. A
-// slow subscriber has only a revision to read from and no queue, so it costs the hub nothing. It later reads from the
-// store whatever the hub has dropped.
+// The Hub is notified of every new revision of the store. It tells each interested watch stream at which revision to
+// continue reading. These subscribers implement Follower, which is unrelated to the Raft role.
+//
+// The Hub caches the recent changes once for all subscribers, and keeps no queue for any of them. A slow subscriber
+// therefore costs no memory here. If the changes that a subscriber needs have left the cache, they are read from the
+// store again.
 //
 // Each member has one Hub, which runs on the replica's thread and does no I/O itself. The store is passed to each call,
 // because installing a snapshot replaces the store.
@@ -74,8 +76,8 @@ class Hub {
 
   // Returns the revision up to which the subscribers have been notified of all changes.
   [[nodiscard]] kv::Revision revision() const { return revision_; }
-  // Advances revision() to the store's current revision if there are no subscribers, because new revisions are not
-  // tracked during that time. Call it before using revision() to decide where a new watch starts.
+  // Call this before using revision() to decide where a new watch starts. The Hub does not track new revisions while it
+  // has no subscribers. In that case, this function advances revision() to the store's current revision.
   void catch_up(const kv::Store& store);
 
   // Returns the counters for the watch metrics. Each ClientWatches updates them.

@@ -24,9 +24,8 @@ class LongRevision {
   LongRevision& operator=(const LongRevision&) = delete;
 
   [[nodiscard]] kv::Revision revision() const { return revision_; }
-  // A revision that is too large for memory is read in chunks, called slices. Returns whether there is a slice with
-  // this index, counting from 0. A slice may be requested only after all earlier slices have been read or ruled out by
-  // may_hold().
+  // This class reads a very large revision in chunks, called slices. Returns whether there is a slice with this index,
+  // counting from 0. Go through the slices in order, and skip one only if may_hold() returns false for it.
   [[nodiscard]] bool has_slice(std::size_t slice) const { return slice < bounds_.size() || !is_scanned_; }
   [[nodiscard]] bool may_hold(std::size_t slice, const kv::KeyRange& range) const;
   // Returns the events in chunk number `slice` of revision(), or null if that revision has been compacted. The result
