@@ -39,7 +39,7 @@ struct DiscoverView {
   options::DiscoveryMethod method = options::DiscoveryMethod::automatic;
   bool is_chosen = false;  // Whether a member would use this discovery method.
   std::string reason;      // Why a member would or would not use this method.
-  std::string place;       // A description of where the method looked for peers.
+  std::string place;       // A description of where the discovery method looked for peers.
   discovery::PeerSet set;
   boost::system::error_code error;  // The error of the latest attempt, if no attempt has returned a result.
   // The messages that this discovery method logged while it was looking for peers.

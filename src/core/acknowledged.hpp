@@ -44,7 +44,7 @@ struct Testimony {
   // `is_log_empty` is true only in the first case. The receiver infers that flag; it is not sent.
   EntryId last{};
   bool is_log_empty = false;
-  Lineage lineage{};  // A summary of the terms in the sender's log. It has no spans if the sender did not report it.
+  Lineage lineage{};  // A summary of the terms in the sender's log, or an empty summary if the sender reported none.
   bool operator==(const Testimony&) const = default;
 };
 

@@ -53,11 +53,11 @@ void add_by_table(const Settings& settings, Translation& out) {
   }
 }
 
-// Removes etcd's discovery flags from `settings`. A member that has data does not need them. A member without data
-// supports only --discovery-srv, so that flag is kept in that case.
+// Removes etcd's discovery flags from `settings`. --discovery-srv is the only one that Whitewater supports, and it is
+// kept if this member has no data yet.
 //
-// Without those flags the member does not know its peers, and could bootstrap a separate cluster. So removing a flag
-// also sets initial-cluster-state to "existing", unless the member is importing etcd's data.
+// An empty member whose discovery flag was removed would not know its peers, and could bootstrap a separate cluster. So
+// removing a flag also sets initial-cluster-state to "existing", unless the member is importing etcd's data.
 void pass_over_discovery(const FoundData& data, Settings& settings, Translation& out) {
   const bool is_import = std::ranges::count(out.arguments, "--import-etcd=true") > 0;
   for (const std::string name : {"discovery", "discovery-endpoints", "discovery-srv", "discovery-token"}) {

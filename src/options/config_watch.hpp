@@ -50,8 +50,8 @@ class ConfigWatch {
   Options options_;
   base::LogSink& sink_;
   std::vector<std::string> warnings_;  // The warnings that have already been logged.
-  // Whether the options file can be read again. This is decided at startup, so a file that disappears later is reported
-  // as a problem.
+  // Whether the options file can be read again. This is decided only once, at startup. If the file disappears later,
+  // reloading stays on, and `problem_` describes the missing file.
   bool is_reloadable_;
   OptionInputs::FileText found_;  // The file's content at the last look() or reload().
   OptionInputs::FileText taken_;

@@ -55,9 +55,9 @@ class ComparisonFsm {
   // Starts to compare all records of the store with other members, without a rate limit. It does nothing if such a
   // comparison is running or has recently finished, or if a hash mismatch is still unresolved.
   void want_proof(base::Instant now, const Survey& own);
-  // Reports that most members were restored from older disks, so the majority's data may be wrong. This member then
-  // does not replace its store just because it differs from the majority's. That lasts until all its records have been
-  // found to match another member's.
+  // Reports that most members were restored from older disks, so the majority's data may be wrong. After this call, a
+  // difference from the majority no longer makes this member replace its store. The normal rule returns once all of
+  // this member's records have been found to match another member's.
   void doubt_majority(base::Instant now, const Survey& own);
   // Sets whether any member's log has diverged from this member's committed history. If so, the majority may be wrong.
   // A difference between this member's store and the majority's is then only reported, and the store is not replaced.

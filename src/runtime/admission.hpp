@@ -111,8 +111,8 @@ class Admission {
   }
 
   replica::AdmissionWindow window_;
-  // The bytes in flight just after take() last admitted a request within the limit `window_.size()`. The limit is
-  // checked before a request is added, so one large request can push this value above it.
+  // The bytes in flight just after take() last admitted a request because there was room in `window_`. The value can
+  // exceed `window_.size()`, because take() checks for room before it adds the request's bytes.
   std::size_t filled_to_ = 0;
   base::SharedCount count_;
   base::FairQueue turns_{turn_cost};

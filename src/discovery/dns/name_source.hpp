@@ -1,7 +1,7 @@
 // DnsNameSource discovers peers from the A or AAAA records of a single DNS name, which is how Docker Compose publishes
-// a service (docs/decisions/0005). Each candidate is named after its address, which does not reveal which member runs
-// there. An address that is missing from the records may still belong to a member. The server owns this class and uses
-// it on the reactor thread.
+// a service (docs/decisions/0005). The records contain no member names, so each discovered peer is named after its
+// address. An address that is missing from the records may still belong to a member. The server owns this class and
+// uses it on the reactor thread.
 #pragma once
 
 #include <string>

@@ -229,8 +229,8 @@ struct Refused {
   PeerInfo dialler = {};
 };
 using AcceptDecision = std::variant<Accepted, Refused>;
-// A callback that looks up the time of the last data received from the process `run` of `member`. Its result is nullopt
-// if that process has no open connection.
+// A callback that returns the time at which data last arrived from one process of `member`. `run` identifies that
+// process. The result is nullopt if the process has no open connection.
 using LastHeard = std::function<std::optional<base::Instant>(base::NodeId member, base::RunId run)>;
 struct KnownRuns {
   base::Instant now;

@@ -40,8 +40,8 @@ struct RunClaim {
 enum class RunVerdict : std::uint8_t {
   accepted,    // The dialling process is accepted, and from now on represents the member whose id it claims.
   superseded,  // A later process has taken over the dialling process's member id, so the dialling process must exit.
-  // The member id is in use by another process, which may have crashed without closing its connection. The dialler
-  // should retry, because finding out takes a few seconds.
+  // Another process is connected with this member id, and it is not yet known whether that process is alive or has
+  // crashed. The dialler should retry, because the answer takes a few seconds.
   undecided,
   copied,  // A live process has the same member id, so the dialling process runs on a copy of that member's disk.
 };

@@ -11,8 +11,8 @@ constexpr base::Duration log_survey_pause = base::milliseconds(250);
 constexpr base::Duration room_wait_max = base::milliseconds(60'000);
 constexpr std::uint64_t room_step_bytes = 1UL << 20;
 
-// Responds to a repair request from the readable parts of the damaged log. It reads the disk on the reactor thread,
-// which is acceptable because no replica is running yet.
+// Responds to a peer's repair request, using those parts of this member's damaged log that are still readable. It reads
+// the disk on the reactor thread, which is acceptable because no replica is running yet.
 net::Awaitable<repair::Answer> answer_from_salvage(Disk* disk, Repairs* repairs, base::NodeId asker,
                                                    repair::Question question) {
   repair::Answer answer = disk->damaged_log->salvage.answer(net::now(), asker, question);

@@ -41,9 +41,9 @@ class Diversion {
     std::optional<std::vector<DiversionFsm::Origin>> reconnect_all_except;
     // While this is true, each HTTP/1.1 connection is closed after its next response.
     bool closes_after_answers = false;
-    // An unhealthy member keeps clients away by not answering their new connections. If this is true, those waiting
-    // connections are answered now. That happens when this member recovers. It also happens when a peer fails, because
-    // the clients may then have no other member to use.
+    // An unhealthy member keeps clients away by not answering their new connections. This flag tells the server to
+    // answer those connections now. The flag is set when this member recovers. It is also set when a peer fails,
+    // because the clients may then have no other member to use.
     bool ends_waits = false;
     std::vector<net::ConnectionOrder> connections;
   };
