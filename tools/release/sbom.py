@@ -57,7 +57,7 @@ def parse_package(control: str) -> Package:
     source, _, source_version = fields.get("Source", name).partition(" ")
     linked = re.findall(r"([^\s,]+) \(= ([^)]+)\)", f"{fields.get('Built-Using', '')}, {fields.get('Static-Built-Using', '')}")
     sources = dict.fromkeys([(source, source_version.strip("()") or version), *linked])
-    return Package(name, version, fields["Architecture"], tuple(Package(*one, "source") for one in sources))
+    return Package(name, version, fields["Architecture"], tuple(Package(one, its_version, "source") for one, its_version in sources))
 
 
 def installed(packages: Iterable[str]) -> list[Package]:
