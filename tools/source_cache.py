@@ -9,6 +9,8 @@ import subprocess
 import sys
 import time
 
+from cpp_tokens import tokens_of
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 INCLUDE = re.compile(rb'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 FOLDERS = ("src", "test", "bench")
@@ -26,7 +28,7 @@ def tracked_files(*patterns):
 
 def changed_since(commit, files, rules):
     """Those of `files` that differ from the commit, include a file that does, or were exempt then. All of them if one of the files
-    `rules` differs, or if the clone lacks the commit."""
+    `rules` differs, or if the clone lacks the commit. A C++ file in which only comments have changed does not count as different."""
     def git(*arguments):
         return subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True)
     difference = git("diff", "--name-only", "--no-renames", "-z", "--end-of-options", commit, "--")
@@ -36,6 +38,8 @@ def changed_since(commit, files, rules):
     names = set((difference.stdout + git("ls-files", "-z", "--others", "--exclude-standard").stdout).split("\0"))
     if names & set(rules):
         return set(files)
+    names -= {name for name in names if name.endswith((".cpp", ".hpp")) and (ROOT / name).exists()
+              and tokens_of(git("show", f"{commit}:{name}").stdout) == tokens_of((ROOT / name).read_text())}
     names |= set(git("show", f"{commit}:{EXEMPT}").stdout.splitlines()) - set((ROOT / EXEMPT).read_text().splitlines())
     changed, memo = {ROOT / name for name in names}, {}
     return {path for path in files if closure_of(path, memo) & changed}

@@ -33,7 +33,8 @@ class Linters(unittest.TestCase):
         command = f"clang++ -std=c++20 -I{self.root}/src -isystem {self.root}/build/include -c any.cpp"
         self.write({".gitignore": "build\n", "tools/lint_exempt.txt": "src/old/old.hpp\nsrc/old/old.cpp\n",
                     "build/dev/compile_commands.json": json.dumps([{"command": command}]), "build/include/boost/asio/awaitable.hpp": AWAITABLE})
-        for name in (".clang-tidy", "tools/check_tidy", "tools/source_cache.py", "tools/check_go"):
+        for name in (".clang-tidy", "tools/check_tidy", "tools/source_cache.py", "tools/cpp_tokens.py", "tools/check_comments_only",
+                     "tools/check_go"):
             shutil.copy(ROOT / name, self.root / name)
 
     def write(self, files):
@@ -89,6 +90,26 @@ class Linters(unittest.TestCase):
         self.commit()
         self.write({"src/kv/type.hpp": "using Number = int;\n"})
         self.assertRegex(self.lint("check_tidy", 1, "--since", "HEAD"), f"user.cpp:2:.*{FINDING}")
+
+    def test_a_changed_comment_needs_no_analysis_unless_the_linter_reads_it(self):
+        silenced = FAULT.rstrip() + "  // NOLINT\n"
+        self.write({"src/kv/a.cpp": "// Old.\n" + silenced})
+        self.commit()
+        self.write({"src/kv/a.cpp": "// New,\n// and longer.\n" + silenced})
+        self.assertIn(" 0 checked now", self.lint("check_tidy", 0, "--since", "HEAD"))
+        self.write({"src/kv/a.cpp": "// Old.\n" + FAULT})
+        self.assertIn(FINDING, self.lint("check_tidy", 1, "--since", "HEAD"))
+
+    def test_a_commit_with_more_than_comments_is_found(self):
+        old = '#define A 1  // one\nauto s = "a // b"; auto r = R"(x // y)"; int n = 1\'000;  // it\'s n\n'
+        for exit_code, new in ((0, old.replace("one", "two").replace("; int", ";\n/* Now. */ int").replace("it's n", "n")),
+                               (1, old.replace("// b", "// c")), (1, old.replace("// y", "// z")), (1, old.replace("  // one\n", " ")),
+                               (1, old.replace("// one", "// one \\")), (1, old.replace("000", "001"))):
+            with self.subTest(new):
+                for text in (old, new):
+                    self.write({"src/kv/a.cpp": text})
+                    self.commit()
+                self.assertIn("1 changed files", self.lint("check_comments_only", exit_code, "HEAD"))
 
     def test_a_new_rule_or_a_missing_history_brings_in_every_file(self):
         rules = (self.root / ".clang-tidy").read_text()
