@@ -94,7 +94,8 @@ class AutopilotFsm {
   // Sets the pod names and addresses of all members that should exist, from a discovery source that knows all of them.
   // A silent voter is removed only if it is not in this set. No silent voter is removed before the first call.
   void on_places(std::set<std::string> wanted) { wanted_ = std::move(wanted); }
-  // Sets the members that the operator has added as voters. They remain learners until they have caught up.
+  // Sets the ids of the members that the operator has asked to become voters. Each such member joins as a learner, and
+  // is promoted only after it has caught up.
   void on_added_as_voters(std::set<base::NodeId> ids) { added_as_voters_ = std::move(ids); }
 
   // Returns the configuration change to propose now, if any. Returns nullopt while a change is in progress or this

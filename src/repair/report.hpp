@@ -51,7 +51,7 @@ struct Report {
   // What is damaged and where, as a sentence without a full stop. If the member's data is intact now
   // (Condition::whole), it describes the last damage that was repaired.
   std::string damage;
-  std::string remedy;  // What the repair is doing now, or what it is waiting for. Only people read this text.
+  std::string remedy;  // What the repair is doing now, or what it is waiting for. See also `remedy_kind`.
   RemedyKind remedy_kind = RemedyKind::other;
   std::uint64_t copied_bytes = 0;  // The bytes copied so far, while a store is being copied.
   // The expected size of the store that is being copied, or 0 if no copy is in progress.

@@ -47,7 +47,7 @@ class WatchedTls {
   // waits for it.
   void read();
   // Switches to the TLS context that read() has built from changed certificate files, unless that context is unusable.
-  // Returns true if the files had changed.
+  // Returns true if read() found changed certificate files.
   bool take_found();
   void log_change();
 

@@ -28,7 +28,7 @@ class Counter {
     value_ += static_cast<double>(amount);
   }
   // Overwrites the value, for a counter that mirrors a total kept elsewhere. If that total starts again at 0,
-  // Prometheus treats it as a restart.
+  // Prometheus sees an ordinary counter reset.
   void set(double value) { value_ = value; }
   [[nodiscard]] double value() const { return value_; }
 
