@@ -12,10 +12,7 @@
 namespace whitewater::client {
 namespace {
 
-bool is_anonymous(const HttpReply& reply) {
-  return reply.status == 400 &&
-         reply.body.find(api::error_row(api::Error::user_name_empty).message) != std::string::npos;
-}
+bool is_anonymous(const HttpReply& reply) { return reply.error() == api::Error::user_name_empty; }
 
 bool is_success(const HttpAnswer& answer) {
   const auto* reply = std::get_if<HttpReply>(&answer);

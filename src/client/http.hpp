@@ -2,6 +2,7 @@
 // event loop and works where io_uring is not allowed. Every request opens a new connection.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <variant>
 
@@ -14,6 +15,9 @@ namespace whitewater::client {
 struct HttpReply {
   unsigned status = 0;
   std::string body;
+
+  // Returns etcd's error if the response is one.
+  [[nodiscard]] std::optional<api::Error> error() const { return judge_answer(false, status, body).error; }
 };
 struct HttpProblem {
   bool may_have_arrived = false;  // Whether any bytes of the request were sent before the failure.

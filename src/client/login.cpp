@@ -15,8 +15,7 @@ std::string kept_token;
 
 bool is_refusal(const HttpAnswer& answer, api::Error error) {
   const auto* reply = std::get_if<HttpReply>(&answer);
-  return reply != nullptr && reply->status != 200 &&
-         reply->body.find(api::error_row(error).message) != std::string::npos;
+  return reply != nullptr && reply->error() == error;
 }
 
 }  // namespace

@@ -1,8 +1,6 @@
 #include "client/request.hpp"
 
-#include <algorithm>
 #include <boost/json/parse.hpp>
-#include <iterator>
 #include <utility>
 
 #include "base/json_fields.hpp"
@@ -46,13 +44,18 @@ ServerAnswer judge_answer(bool is_write, unsigned status, std::string_view body)
   const auto [message, reason] = refusal_of(status, body);
   ServerAnswer answer{AnswerMeaning::refused, reason.empty() ? message : message + ": " + reason,
                       api::decode_error(message), status == 404 && message.ends_with("404 page not found")};
-  // These refusals come before anything is proposed, and another member can still serve the request.
-  static constexpr std::string_view refused_here_only[] = {
-      "etcdserver: no leader", "etcdserver: not leader", "etcdserver: too many requests",
-      "etcdserver: authentication is being enabled; try again", "HTTP 503: too many connections"};
-  if (std::find(std::begin(refused_here_only), std::end(refused_here_only), message) != std::end(refused_here_only)) {
+  // decode_error() also accepts a message that only ends with the error, such as a proxy's. That is no proof that
+  // nothing was changed, so the decisions below need the exact message.
+  const auto is = [&answer, text = std::string_view(message)](api::Error error) {
+    return answer.error == error && text == api::error_row(error).message;
+  };
+  // These refusals come before anything is proposed, and another member can still serve the request. The last two are
+  // Whitewater's own, so api::Error does not list them.
+  if (is(api::Error::no_leader) || is(api::Error::not_leader) || is(api::Error::too_many_requests) ||
+      message == "etcdserver: authentication is being enabled; try again" ||
+      message == "HTTP 503: too many connections") {
     answer.meaning = AnswerMeaning::try_another;
-  } else if (message == "etcdserver: unhealthy cluster") {
+  } else if (is(api::Error::unhealthy_cluster)) {
     // This error means that a membership change was refused before anything was appended to the log.
     answer.meaning = AnswerMeaning::refused;
   } else if (status >= 500 && status != 501) {

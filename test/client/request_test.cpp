@@ -32,6 +32,8 @@ TEST_CASE("a write's answer is a refusal only where nothing can have been change
     CHECK(judge(false, 503, message) == AnswerMeaning::try_another);
   }
   CHECK(judge(true, 504, "context deadline exceeded") == AnswerMeaning::outcome_unknown);
+  CHECK(judge(true, 502, "the second try failed: etcdserver: no leader") == AnswerMeaning::outcome_unknown);
+  CHECK(judge(true, 503, "etcdserver: unhealthy cluster") == AnswerMeaning::refused);
   CHECK(judge(true, 500, "anything") == AnswerMeaning::outcome_unknown);
 }
 
