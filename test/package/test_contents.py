@@ -69,6 +69,9 @@ class DebianPackage(Unpacked):
         for program in (self.root / "usr/libexec/whitewater").iterdir():
             self.assertEqual([], re.findall(re.escape(os.fsencode(ROOT)) + rb"/[!-~]*", program.read_bytes()), program.name)
 
+    def test_the_library_that_is_compiled_in_has_its_license(self):
+        self.assertIn("Upstream-Name: CLI11", (self.root / "usr/share/doc/whitewater/copyright.CLI11").read_text())
+
     def test_only_whitewater_gets_into_path(self):
         self.assertEqual(["usr/bin/whitewater"], [os.fspath(path.relative_to(self.root)) for path in self.root.glob("**/*bin/*")])
 
