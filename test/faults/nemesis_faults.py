@@ -138,7 +138,7 @@ def small_mtu(stage: Stage, rng: random.Random) -> Steps:
     text, ways = rng.choice([("leaves", outward), ("reaches", inward), ("leaves or reaches", outward + inward)])
     stage.note(f"small-mtu: no large packet {text} {victim.name}{', which leads' if victim is stage.leader() else ''}")
     with stage.network.narrowed(SMALL_MTU_BYTES, *ways), noted(stage.now.narrow, map(frozenset, ways)), \
-            noted(stage.now.narrow_inward, [victim] if ways is inward else []):
+            noted(stage.now.narrow_inward, [] if ways is outward else [victim]), noted(stage.now.narrow_outward, [] if ways is inward else [victim]):
         yield
 
 

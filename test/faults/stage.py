@@ -51,7 +51,8 @@ class Condition:
     away: set[Member] = dataclasses.field(default_factory=set)  # ended or paused
     cuts: set[frozenset[Member]] = dataclasses.field(default_factory=set)  # pairs of which one does not hear the other
     narrow: set[frozenset[Member]] = dataclasses.field(default_factory=set)  # pairs between which large packets are lost
-    narrow_inward: set[Member] = dataclasses.field(default_factory=set)  # large packets leave it, and none reaches it
+    narrow_inward: set[Member] = dataclasses.field(default_factory=set)  # no large packet reaches it
+    narrow_outward: set[Member] = dataclasses.field(default_factory=set)  # no large packet leaves it
     bad_log: set[Member] = dataclasses.field(default_factory=set)  # it is damaged, old or gone
     bad_store: set[Member] = dataclasses.field(default_factory=set)
     full: set[Member] = dataclasses.field(default_factory=set)  # its volume
@@ -85,14 +86,22 @@ class Condition:
         core = set().union(*self.majorities())
         return {member for member in set.union(*self.configurations) - self.away if any(self.are_linked({member, one}) for one in core)}
 
+    def may_keep_leading(self) -> set[Member]:
+        """Returns the members that may keep the leadership although no large packet reaches them, as an etcd leader does.
+
+        Such a leader needs a follower without clients. That follower forwards no large write, so its acknowledgements arrive.
+        If no large packet leaves the leader either, it must also have no clients itself, because it could not replicate their large writes."""
+        without_clients = self.bad_store | self.unreachable
+        return {member for member in self.narrow_inward - self.away
+                if without_clients - {member} and (member not in self.narrow_outward or member in self.unreachable)}
+
     def promise(self) -> tuple[set[Member], bool]:
         """The members that must serve, and whether each must. Where only some links are cut, a member may not reach the leader."""
         touching = self.in_touch()
         if not self.are_linked(touching):
             return touching, False
-        # A follower without clients forwards no large write, so its acknowledgements arrive. A leader behind the small MTU then stays, as at etcd.
-        if touching and self.narrow_inward and (self.bad_store or self.unreachable):
-            return touching | (self.narrow_inward - self.away), False
+        if touching and (staying := self.may_keep_leading()):
+            return touching | staying, False
         serving = set().union(*self.majorities()) - self.bad_store - self.leaving
         # The log of a member with a full volume may stop growing, and the others go on without it.
         return (serving - self.full, True) if serving - self.full else (serving, False)

@@ -36,6 +36,12 @@ class PromiseTest(unittest.TestCase):
         self.assertEqual(promise(**fault, unreachable="b"), "one of abc")
         self.assertEqual(promise(narrow=fault["narrow"], bad_store="b"), "each of c")
 
+    def test_a_leader_that_neither_sends_nor_receives_large_packets_may_stay_only_if_it_has_no_clients_either(self):
+        fault = {"narrow": [frozenset("ab"), frozenset("ac")], "narrow_inward": "a", "narrow_outward": "a"}
+        self.assertEqual(promise(**fault, unreachable="ab"), "one of abc")
+        for unreachable in ("", "a", "b"):
+            self.assertEqual(promise(**fault, unreachable=unreachable), "each of bc", unreachable)
+
     def test_a_majority_must_be_one_in_each_configuration(self):
         self.assertEqual(promise(GROWING, joining="de"), "each of abc")
         self.assertEqual(promise(GROWING, joining="de", away="a"), "nothing")
