@@ -25,6 +25,7 @@ NO_ANSWER = (OSError, http.client.HTTPException)
 BALLAST_BYTES = 256 << 10
 UNSETTLED_BATCHES = 4  # the last ones of a running member may still be on their way to the disk
 SMALL_MTU_BYTES = 1400
+START_SECONDS = 5
 DELAY_SECONDS = 0.1  # each way
 OUTLASTS_A_LEASE_SECONDS = 11  # of test/compat/nemesis/holders.go
 
@@ -245,6 +246,12 @@ def full_volume(stage: Stage, rng: random.Random) -> Steps:
         leader = stage.leader()
         victims = [member for member in stage.members if member is not leader]
     victims = [member for member in victims if member not in stage.now.joining]  # one that cannot make its first files rightly ends
+    # A member frees its reserve only at the beginning of a start. If the volume fills later in that start, the member exits, and the
+    # next start frees the reserve (docs/internals/log-format.md). A member with a damaged log stays up instead, until it is repaired.
+    deadline = time.monotonic() + START_SECONDS
+    while (starting := set(filter(stage.is_starting, set(victims) - stage.now.bad_log))) and time.monotonic() < deadline:
+        stage.sleep(0.1)
+    victims = [member for member in victims if member not in starting]
     if not victims:
         return
     stage.note(f"full-volume: {names(victims)}, {left_bytes} bytes left{', and the logs fill' if fills_logs else ''}")

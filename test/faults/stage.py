@@ -163,6 +163,7 @@ class Stage:
     def __init__(self, trial: Trial, clients_program: pathlib.Path) -> None:
         self.trial, self.clients_program = trial, clients_program
         self.started: set[Member] = set()  # these must not end by themselves
+        self.log_bytes_at_start: dict[Member, int] = {}
         self.disk_of: dict[Member, Disk] = {}
         self.volumes: dict[Member, pathlib.Path] = {}
         self.options: dict[Member, LiveOptions] = {}
@@ -246,9 +247,14 @@ class Stage:
         for member in members:
             if member not in self.volumes:
                 self._give_volume(member)
+            self.log_bytes_at_start[member] = member.log.stat().st_size if member.log.exists() else 0
             member.start(*self.trial.flags)
             self.started.add(member)
             self.now.away.discard(member)
+
+    def is_starting(self, member: Member) -> bool:
+        """Returns true if the member's process runs, but has not yet taken its place in the cluster."""
+        return member in self.started and b"in the cluster: " not in member.log.read_bytes()[self.log_bytes_at_start[member]:]
 
     @staticmethod
     def send(number: int, *members: Member) -> None:
