@@ -16,7 +16,7 @@ struct HttpReply {
   unsigned status = 0;
   std::string body;
 
-  // Returns etcd's error if the response is one.
+  // Returns the etcd API error that `body` reports. Returns nullopt on success, and for any other error.
   [[nodiscard]] std::optional<api::Error> error() const { return judge_answer(false, status, body).error; }
 };
 struct HttpProblem {

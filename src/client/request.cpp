@@ -49,8 +49,8 @@ ServerAnswer judge_answer(bool is_write, unsigned status, std::string_view body)
   const auto is = [&answer, text = std::string_view(message)](api::Error error) {
     return answer.error == error && text == api::error_row(error).message;
   };
-  // These refusals come before anything is proposed, and another member can still serve the request. The last two are
-  // Whitewater's own, so api::Error does not list them.
+  // These refusals come before anything is proposed, and another member can still serve the request. The last two
+  // messages are compared as text, because only Whitewater sends them and api::Error lists only etcd's errors.
   if (is(api::Error::no_leader) || is(api::Error::not_leader) || is(api::Error::too_many_requests) ||
       message == "etcdserver: authentication is being enabled; try again" ||
       message == "HTTP 503: too many connections") {

@@ -25,7 +25,7 @@ NO_ANSWER = (OSError, http.client.HTTPException)
 BALLAST_BYTES = 256 << 10
 UNSETTLED_BATCHES = 4  # the last ones of a running member may still be on their way to the disk
 SMALL_MTU_BYTES = 1400
-START_SECONDS = 5
+START_SECONDS = 5  # how long full_volume() waits for a starting member before it spares that member
 DELAY_SECONDS = 0.1  # each way
 OUTLASTS_A_LEASE_SECONDS = 11  # of test/compat/nemesis/holders.go
 

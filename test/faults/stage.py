@@ -51,8 +51,8 @@ class Condition:
     away: set[Member] = dataclasses.field(default_factory=set)  # ended or paused
     cuts: set[frozenset[Member]] = dataclasses.field(default_factory=set)  # pairs of which one does not hear the other
     narrow: set[frozenset[Member]] = dataclasses.field(default_factory=set)  # pairs between which large packets are lost
-    narrow_inward: set[Member] = dataclasses.field(default_factory=set)  # no large packet reaches it
-    narrow_outward: set[Member] = dataclasses.field(default_factory=set)  # no large packet leaves it
+    narrow_inward: set[Member] = dataclasses.field(default_factory=set)  # members that receive no large packets
+    narrow_outward: set[Member] = dataclasses.field(default_factory=set)  # members whose large packets are lost
     bad_log: set[Member] = dataclasses.field(default_factory=set)  # it is damaged, old or gone
     bad_store: set[Member] = dataclasses.field(default_factory=set)
     full: set[Member] = dataclasses.field(default_factory=set)  # its volume
