@@ -46,8 +46,8 @@ ServerAnswer judge_answer(bool is_write, unsigned status, std::string_view body)
                       api::decode_error(message), status == 404 && message.ends_with("404 page not found")};
   // decode_error() also accepts a message that only ends with the error, such as a proxy's. That is no proof that
   // nothing was changed, so the decisions below need the exact message.
-  const auto is = [&answer, text = std::string_view(message)](api::Error error) {
-    return answer.error == error && text == api::error_row(error).message;
+  const auto is = [text = std::string_view(message)](api::Error error) {
+    return text == api::error_row(error).message;
   };
   // These refusals come before anything is proposed, and another member can still serve the request. The last two
   // messages are compared as text, because only Whitewater sends them and api::Error lists only etcd's errors.
