@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 namespace whitewater::replica {
 namespace {
@@ -25,11 +26,19 @@ bool can_others_go_on(const core::Node& node, const SicknessFsm& sickness) {
     return id != node.id() && node.is_there(id) && !node.has_full_log(id) &&
            (sickness.is_writing(id) || !node.has_whole_store(id));
   };
-  const auto can_lead = [&](const core::Member& voter) {
-    return takes_entries(voter.id) && node.has_whole_store(voter.id) && sickness.is_up_to_date(voter.id);
+  const std::vector<core::Member>& voters = node.configuration().voters;
+  // The newest committed entries may have reached only a follower with a damaged store, so that every intact follower
+  // lags. That follower can win an election, pass the entries on and hand over, but it cannot send a snapshot.
+  const bool has_damaged_follower = std::ranges::any_of(
+      voters, [&](const core::Member& voter) { return takes_entries(voter.id) && !node.has_whole_store(voter.id); });
+  const auto can_catch_up = [&](core::NodeId id) {
+    return has_damaged_follower && node.progress().at(id).state() != core::Progress::State::snapshot;
   };
-  return core::is_quorum(node.configuration(), takes_entries) &&
-         std::ranges::any_of(node.configuration().voters, can_lead);
+  const auto can_lead = [&](const core::Member& voter) {
+    return takes_entries(voter.id) && node.has_whole_store(voter.id) &&
+           (sickness.is_up_to_date(voter.id) || can_catch_up(voter.id));
+  };
+  return core::is_quorum(node.configuration(), takes_entries) && std::ranges::any_of(voters, can_lead);
 }
 
 }  // namespace

@@ -249,8 +249,9 @@ def scenario_small_mtu_and_a_restart(context):
             context.figure("writes go on after", f"{time.monotonic() - began:.1f} s")
 
 
-def scenario_small_mtu_and_a_damaged_store(context):
-    """S161: the leader also steps down if a follower has started with a damaged store. That follower votes, but sends no pulses."""
+@contextlib.contextmanager
+def started_with_a_damaged_store(context):
+    """Yields a cluster, its network, its leader, a follower whose damaged store is not repaired, and the intact follower."""
     with netns.cluster(context, environment={**DEFAULTS, "WHITEWATER_AUTO_REPAIR": "false"}) as (cluster, network):
         cluster.start()
         leader = cluster.leader()
@@ -263,9 +264,31 @@ def scenario_small_mtu_and_a_damaged_store(context):
         damaged.start()
         wait_state(damaged, "left_alone")
         cluster.put("before", "the fault", via=whole)
+        yield cluster, network, leader, damaged, whole
+
+
+def scenario_small_mtu_and_a_damaged_store(context):
+    """S161: the leader also steps down if a follower has started with a damaged store. That follower votes, but sends no pulses."""
+    with started_with_a_damaged_store(context) as (cluster, network, leader, _, whole):
         with network.narrowed(1000, *ways_of(cluster, leader)), contextlib.closing(RawGrpc(leader)) as client:
             client.call("KV/Put", field(1, b"lost") + field(2, bytes(5000)))
             cluster.put("large", "w" * 5000, via=whole, seconds=25)
+
+
+def scenario_small_mtu_and_a_lagging_follower(context):
+    """S161: the leader also steps down if its newest commit has reached only a follower with a damaged store.
+
+    That follower then passes the entry on to the intact follower, which takes over."""
+    with started_with_a_damaged_store(context) as (cluster, network, leader, damaged, whole):
+        with network.narrowed(1000, (leader, whole)):
+            cluster.put("committed", "c" * 5000, via=leader)
+            time.sleep(1.5)  # The intact follower learns of this commit from a heartbeat, and reports that it lags.
+            with network.narrowed(1000, (leader, damaged)), contextlib.closing(RawGrpc(leader)) as client:
+                began = time.monotonic()
+                client.call("KV/Put", field(1, b"lost") + field(2, bytes(5000)))
+                cluster.put("large", "w" * 5000, via=whole, seconds=25)
+                context.figure("writes go on after", f"{time.monotonic() - began:.1f} s")
+                check(cluster.get("committed", via=whole) == "c" * 5000, "the new leader lacks an acknowledged write")
 
 
 def scenario_one_endpoint(context):

@@ -20,7 +20,7 @@ struct Leader : core::test::SoloEnv {
     while (now - began < time) {
       tick(timeout / 20);
       for (const auto& [follower, pulse] : pulses) {
-        receive(follower, node.term().value, core::HeartbeatResponse{}, status);
+        receive(follower, node.term().value, core::HeartbeatResponse{}, status_of(follower));
         sickness.on_message(now, {core::NodeId(follower), node.id(), {}, pulse});
       }
       if (watch.on_tick(now, node, sickness)) return now - began;
@@ -28,11 +28,16 @@ struct Leader : core::test::SoloEnv {
     return std::nullopt;
   }
 
+  [[nodiscard]] core::MemberStatus status_of(std::uint64_t follower) const {
+    return {status.room_bytes, status.is_store_damaged || follower == damaged_follower};
+  }
+
   base::Duration timeout = core::test::solo_options(1).election_timeout;
   SicknessFsm sickness{core::NodeId(1), timeout / 10, timeout};
   ReplicationWatch watch{timeout};
   std::map<std::uint64_t, core::Pulse> pulses{{2, {}}, {3, {}}};
   core::MemberStatus status;
+  std::uint64_t damaged_follower = 0;
 };
 
 TEST_CASE(
@@ -74,6 +79,37 @@ TEST_CASE("S161: a follower with a damaged store counts for the next majority al
     has_to_resign = leader.run(leader.timeout / 10).has_value();
   }
   CHECK(has_to_resign);
+}
+
+TEST_CASE("S161: a leader resigns if its newest commit has reached only a follower with a damaged store") {
+  Leader leader;
+  leader.sickness.on_tick(leader.now, leader.node.configuration(), {});
+  leader.damaged_follower = 3;
+  leader.propose();
+  leader.persist_all();
+  leader.acknowledge(3);
+  leader.pulses[2].lag_ms = 60'000;
+  leader.propose();
+  leader.persist_all();
+  CHECK(leader.run(20 * leader.timeout));
+}
+
+TEST_CASE("S162: a leader stays if the only follower with an intact store needs a snapshot") {
+  Leader leader;
+  leader.sickness.on_tick(leader.now, leader.node.configuration(), {});
+  leader.damaged_follower = 3;
+  for (int i = 0; i < 5; ++i) leader.propose();
+  leader.persist_all();
+  leader.acknowledge(3);
+  leader.node.on_released(leader.node.committed());
+  leader.node.on_peer_connected(core::NodeId(2));
+  const core::Index probed(leader.node.progress().at(core::NodeId(2)).next().value - 1);
+  leader.receive(2, leader.node.term().value, core::AppendResponse{true, probed, core::Index(1), leader.node.term()});
+  REQUIRE(leader.node.progress().at(core::NodeId(2)).state() == core::Progress::State::snapshot);
+  leader.pulses[2].lag_ms = 60'000;
+  leader.propose();
+  leader.persist_all();
+  CHECK_FALSE(leader.run(20 * leader.timeout));
 }
 
 TEST_CASE("S162: a leader stays while it is idle, while it makes progress, and where no other could do better") {
