@@ -55,6 +55,7 @@ class Scanners(unittest.TestCase):
         cls.bill = cls.folder / "whitewater.cdx.json"
         described = sbom.describe([cls.images[IMAGES[-1]]], ROOT / "build/release", "1.2.3", "abc", "2026-01-01T00:00:00Z")
         cls.bill.write_text(json.dumps(described))
+        cls.binary_packages = {part["name"] for part in described["components"] if "upstream=" in part.get("purl", "")}
 
     def scan(self, scanner, *arguments):
         done = subprocess.run(["unshare", "--net", SCANNERS / "bin" / scanner, *arguments], capture_output=True, text=True, timeout=300,
@@ -70,8 +71,9 @@ class Scanners(unittest.TestCase):
         report = self.scan("trivy", kind, "--scanners=license", "--list-all-pkgs", "--format=json", "--skip-version-check", "--disable-telemetry",
                            "--offline-scan", "--cache-dir", self.folder, *arguments)
         self.assertEqual("debian", report["Metadata"]["OS"]["Family"])
+        # If a binary package has the name and version of its source package, Trivy lists only one of the two, at random.
         return {package["Name"]: package["SrcName"] for result in report["Results"] if result.get("Type") == "debian"
-                for package in result.get("Packages", []) if package.get("Arch") != "source"}
+                for package in result.get("Packages", []) if package.get("Arch") != "source" or package["Name"] in self.binary_packages}
 
     def check_sources(self, found):
         self.assertLessEqual(AFFECTED, set(found.values()))
