@@ -58,5 +58,4 @@ def beside_slow_disk(cluster: Cluster) -> Run:
 
 SLOW_DISK = Row("a follower's disk answers in 2 of every 52 ms: p50, µs", Setup(SMALL_DATA, prepare=add_disks), beside_slow_disk, "p50_us", 1.1,
                 peer=CALM)
-TOPIC = Topic("Disturbances", [SLOW_DISK], """The figures are the latency of puts on 8 connections.
-A slow follower can make puts faster here, because it leaves its share of the cores to the other members.""")
+TOPIC = Topic("Disturbances", [SLOW_DISK], "The figures are the latency of puts on 8 connections.")
