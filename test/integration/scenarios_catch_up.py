@@ -5,13 +5,15 @@ import subprocess
 import time
 
 from disk import Disk
-from harness import RAFT_PORT, Cluster, b64, check, metric, stopped, wait_for
+from harness import RAFT_PORT, Cluster, b64, check, metric, slowdown, stopped, wait_for
 from scenarios_snapshot import VALUE_BYTES, check_same, installed, snapshots_begun
 
 SEGMENT_MIB, BUDGET_SEGMENTS = 4, 8
 # The long election time-out lets a follower count as answering while the scenario slows it down.
+ELECTION_TIMEOUT_MS = 3000
 ENVIRONMENT = {"WHITEWATER_LOG_SEGMENT_BYTES": f"{SEGMENT_MIB}MiB", "WHITEWATER_LOG_BUDGET_BYTES": f"{SEGMENT_MIB * BUDGET_SEGMENTS}MiB",
-               "WHITEWATER_ELECTION_TIMEOUT_MS": "3000", "WHITEWATER_HEARTBEAT_INTERVAL_MS": "50", "WHITEWATER_SNAPSHOT_RATE_BYTES": "1MiB"}
+               "WHITEWATER_ELECTION_TIMEOUT_MS": str(ELECTION_TIMEOUT_MS), "WHITEWATER_HEARTBEAT_INTERVAL_MS": "50",
+               "WHITEWATER_SNAPSHOT_RATE_BYTES": "1MiB"}
 
 
 class Writer:
@@ -65,8 +67,11 @@ def scenario_late_snapshot_is_hurried(context):
 
 def scenario_log_is_kept_beyond_its_budget(context):
     """The receiver is too slow for the log's budget. The leader keeps more of its log meanwhile, and gives the space back afterwards."""
+    # Each pause of the follower lasts as long as the writes in it, and a sanitizer slows those down. After a pause that is longer than the
+    # election time-out, the leader would rightly treat the follower as absent and keep no entries for it.
+    environment = ENVIRONMENT | {"WHITEWATER_ELECTION_TIMEOUT_MS": str(ELECTION_TIMEOUT_MS * slowdown())}
     # The log grows only while a quarter of its volume is free, so the members get a volume of their own.
-    with Disk(context.folder, "volume", 4096) as disk, Cluster(context, environment=ENVIRONMENT) as cluster:
+    with Disk(context.folder, "volume", 4096) as disk, Cluster(context, environment=environment) as cluster:
         for member in cluster.members:
             disk.reach(member)
             member.data_dir = disk.folder / member.name
