@@ -187,7 +187,9 @@ TEST_CASE("S55: a scan that meets a damaged first block of a table fails, and do
 
 TEST_CASE("0019: the erases of a busy store get tables of their own") {
   Tables store;
-  store.fill(8);
+  // The compaction must still be at work when the store closes. On a slow disk, each of the three buffers below takes
+  // 500 puts, and each put erases one record.
+  for (int i = 0; i < 100 && store.h->store().current_revision() < 1600; ++i) store.fill(1);
   store.h->compact(store.h->store().current_revision());
   const Revision compacted = store.h->store().current_revision();
   store.h->store().persist_upto(store.h->store().applied_index());
