@@ -5,7 +5,8 @@
 add_compile_definitions(_GLIBCXX_ASSERTIONS)
 add_compile_options(-Wformat=2 -Wimplicit-fallthrough)
 
-add_link_options(-pie "LINKER:-z,relro,-z,now,-z,noexecstack,--as-needed")
+# Only executables get -pie. With that option, the newest GCC links a shared module as a program, and misses its main().
+add_link_options("$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-pie>" "LINKER:-z,relro,-z,now,-z,noexecstack,--as-needed")
 add_compile_options(-fPIE)
 
 # The rest would hide from a sanitizer the faults that it is there to find.
