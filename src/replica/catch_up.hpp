@@ -4,6 +4,7 @@
 // that takes. It does no I/O.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 
 #include "base/ids.hpp"
@@ -23,6 +24,7 @@ class CatchUp {
     if (!lap_) lap_ = {now, committed};
     if (applied < lap_->goal) return;
     has_caught_up_ |= is_of_this_term;
+    last_lap_time_ = applied < committed ? now - lap_->begun : base::Duration{0};
     lap_ = {now, committed};
   }
   // Reports that a linearizable read has completed, which proves that the store has caught up with the leader.
@@ -33,6 +35,10 @@ class CatchUp {
   // Returns how far the store lags behind the cluster, as a duration. This is the time for which the store has been
   // working towards the commit index last sampled by observe(). It is zero before the first call of observe().
   [[nodiscard]] base::Duration lag(base::Instant now) const { return lap_ ? now - lap_->begun : base::Duration{0}; }
+  // Returns lag(), or the duration of the previous lap if that is longer and left committed entries unapplied. lag()
+  // starts from zero with each lap, although a store that has just installed a slow snapshot is still far behind. This
+  // value stays high until the store has finished a lap quickly, so it decides whether the member is ready.
+  [[nodiscard]] base::Duration recent_lag(base::Instant now) const { return std::max(lag(now), last_lap_time_); }
 
  private:
   struct Lap {
@@ -40,6 +46,7 @@ class CatchUp {
     base::Index goal;
   };
   std::optional<Lap> lap_;
+  base::Duration last_lap_time_{0};
   bool has_caught_up_ = false;
 };
 

@@ -58,7 +58,7 @@ struct HealthInput {
   bool is_leader_known = false;
   bool is_draining = false;
   ServingState serving;
-  std::int64_t applied_lag_ms = 0;  // The age of the oldest entry that is known to be committed but is not applied yet.
+  std::int64_t applied_lag_ms = 0;  // How far the store lags behind the cluster. See CatchUp::recent_lag().
   // The applied index and the commit index. They are used only to show the progress in the "catching up" message.
   std::uint64_t applied_index = 0;
   std::uint64_t committed_index = 0;

@@ -46,5 +46,23 @@ TEST_CASE("S71: the commit index of a new leader proves nothing until an entry o
   CHECK(catch_up.has_caught_up());
 }
 
+TEST_CASE("S212: a member that is still behind after a slow snapshot lags until it finishes a lap quickly") {
+  CatchUp catch_up;
+  catch_up.observe(at(0), base::Index(5000), base::Index(2000), true);
+  SECTION("the cluster has moved on") {
+    catch_up.observe(at(40'000), base::Index(8000), base::Index(5000), true);
+    CHECK(catch_up.recent_lag(at(40'010)) == base::seconds(40));
+    catch_up.observe(at(70'000), base::Index(10'000), base::Index(8000), true);
+    CHECK(catch_up.recent_lag(at(70'010)) == base::seconds(30));
+    catch_up.observe(at(70'200), base::Index(10'020), base::Index(10'000), true);
+    CHECK(catch_up.recent_lag(at(70'210)) == base::milliseconds(200));
+    CHECK(catch_up.recent_lag(at(80'200)) == base::seconds(10));
+  }
+  SECTION("nothing was written meanwhile") {
+    catch_up.observe(at(40'000), base::Index(5000), base::Index(5000), true);
+    CHECK(catch_up.recent_lag(at(40'010)) == base::milliseconds(10));
+  }
+}
+
 }  // namespace
 }  // namespace whitewater::replica

@@ -33,7 +33,7 @@ Facts::Replica replica_facts(const Parts& parts) {
     facts.removals.push_back({other.id.value, (unix_ms_now() + from_now_ms) / 1000});
   }
   facts.waits_for_vote = member.membership.waits_for_vote();
-  facts.applied_lag = member.replica.fsm().catch_up().lag(net::now());
+  facts.applied_lag = member.replica.fsm().catch_up().recent_lag(net::now());
   facts.event_loop_gap = net::now() - replica.last_tick();
   facts.is_volume_full = member.replica.fsm().is_volume_full();
   facts.is_quota_used_up = member.replica.fsm().is_quota_used_up();
