@@ -1,11 +1,14 @@
 """What a restart costs the clients: the longest time without an acknowledged write, planned and unplanned.
 WHITEWATER_RESTART_ROUNDS says how often every member is restarted (1)."""
+import contextlib
+import http.client
+import json
 import os
 import signal
 import time
 
 import netns
-from harness import DEFAULTS, Cluster, b64, check, wait_for
+from harness import DEFAULTS, RAFT_PORT, Cluster, b64, check, wait_for
 from load import GapWriter, Load
 from scenarios_network import ms
 
@@ -72,3 +75,43 @@ def scenario_first_calls_wait_for_the_start(context):
             frozen.process.child.send_signal(signal.SIGCONT)
             check(reply.status == 200 and "error" not in reply.json, f"{path}: {reply}")
             cluster.wait_ready()
+
+
+def scenario_streamed_responses_are_finished_at_a_stop(context):
+    """S211: a lease renewal and a large range are in flight while a member stops. Both get their whole response. Patroni demotes its
+    primary if a renewal gets status 200 without one."""
+    for threads in ("0", "2"):
+        with Cluster(context, environment={**DEFAULTS, "WHITEWATER_NETWORK_THREADS": threads}) as cluster:
+            cluster.start()
+            member, value = cluster.leader(), "v" * (1 << 20)
+            cluster.put("large", value)
+            member.ask("/v3/lease/grant", {"ID": 7, "TTL": 60})
+
+            def begin(path, message):
+                """Sends a request except for its last byte, and returns a function that completes it."""
+                body, connection = json.dumps(message).encode(), http.client.HTTPConnection(member.address, RAFT_PORT, timeout=20)
+                connection.request("POST", path, body[:-1], {"Content-Length": str(len(body))})
+
+                def complete():
+                    connection.send(body[-1:])
+                    response = connection.getresponse()
+                    text = response.read()
+                    connection.close()
+                    check(response.status == 200 and text.rstrip().endswith(b"}"), f"{path}: status {response.status} with {text[-80:]}")
+                    return json.loads(text)
+                return complete
+
+            renewal, large = begin("/v3/lease/keepalive", {"ID": 7}), begin("/v3/kv/range", {"key": b64("large")})
+            idle = http.client.HTTPConnection(member.address, RAFT_PORT, timeout=20)
+            idle.request("GET", "/livez")
+            idle.getresponse().read()
+            member.process.child.send_signal(signal.SIGTERM)
+            # The member ends its streams in the same step in which it closes idle connections.
+            with contextlib.suppress(ConnectionResetError):
+                check(idle.sock.recv(1) == b"", "the idle connection has received data")
+            idle.close()
+            time.sleep(0.1)  # The other network thread takes that step independently.
+            check(renewal()["result"]["TTL"] == "60", "the lease was not renewed")
+            check(large()["kvs"][0]["value"] == b64(value), "the range has returned another value")
+            code = member.wait_exit(30)
+            check(code == 0, f"exit {code}: {member.last_lines()}")

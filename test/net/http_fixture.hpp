@@ -47,8 +47,9 @@ class TellingHandler final : public HttpHandler {
       response.content_type.clear();
       co_return response;
     }
-    if (request.path() == "/parts") {
+    if (request.path() == "/parts" || request.path() == "/endless") {
       response.parts = std::make_shared<PartsBody>(write_parts);
+      response.is_endless = request.path() == "/endless";
       co_return response;
     }
     if (request.path() == "/made") co_return make_response(std::move(request));
@@ -56,7 +57,7 @@ class TellingHandler final : public HttpHandler {
     co_return response;
   }
 
-  PartsBody::Function write_parts;                         // the body of /parts
+  PartsBody::Function write_parts;                         // the body of /parts and /endless
   std::function<HttpResponse(HttpRequest)> make_response;  // of /made
   int call_count = 0;
   bool was_local = false;

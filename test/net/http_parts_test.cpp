@@ -310,14 +310,14 @@ TEST_CASE("a body may end before its coroutine does, with a last part and anothe
   });
 }
 
-TEST_CASE("a server that stops ends bodies in parts in order, and does not wait for stalled clients") {
+TEST_CASE("a server that stops ends endless bodies in order, and does not wait for stalled clients") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     HttpServerOptions options;
     options.discard_timeout = base::milliseconds(200);
     HttpPort http(executor, options);
     Course silent;
     http.handler.write_parts = [&silent](HttpBodyWriter* writer) { return write_and_wait(writer, &silent); };
-    auto socket = co_await send(http.endpoint(), ask("/parts"));
+    auto socket = co_await send(http.endpoint(), ask("/endless"));
     CHECK(co_await eventually([&] { return silent.is_waiting; }));
     http.server.begin_drain();
     co_await sleep_for(base::milliseconds(20));
@@ -329,7 +329,7 @@ TEST_CASE("a server that stops ends bodies in parts in order, and does not wait 
     CHECK(silent.has_ended);
     CHECK((co_await fixture::read_all(&socket)).ends_with("5\r\nfirst\r\n0\r\n\r\n"));
     // A request that comes by the last accepted connection.
-    CHECK((co_await http.talk(ask("/parts"))).ends_with("Connection: close\r\n\r\n0\r\n\r\n"));
+    CHECK((co_await http.talk(ask("/endless"))).ends_with("Connection: close\r\n\r\n0\r\n\r\n"));
     co_await http.stop();
   });
   run_on_reactor([](Executor executor) -> Awaitable<void> {
@@ -347,6 +347,28 @@ TEST_CASE("a server that stops ends bodies in parts in order, and does not wait 
     co_await http.server.drained();
     CHECK(now() - stopped_at < base::seconds(2));
     CHECK(stalled.has_ended);
+    co_await http.stop();
+  });
+}
+
+TEST_CASE("S211: a server that stops finishes a body that has an end") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    HttpPort http(executor);
+    Event next(executor);
+    bool is_waiting = false;
+    http.handler.write_parts = [&](HttpBodyWriter* writer) -> Awaitable<void> {
+      if (!std::exchange(is_waiting, true)) co_await next.wait();
+      co_await writer->write("late");
+    };
+    auto socket = co_await send(http.endpoint(), ask("/parts"));
+    CHECK(co_await eventually([&] { return is_waiting; }));
+    http.server.begin_drain();
+    http.server.end_idle();
+    co_await sleep_for(base::milliseconds(20));
+    next.notify();
+    CHECK((co_await fixture::read_all(&socket)).ends_with("4\r\nlate\r\n0\r\n\r\n"));
+    // This request arrives on a connection that was accepted just before the stop.
+    CHECK((co_await http.talk(ask("/parts"))).ends_with("4\r\nlate\r\n0\r\n\r\n"));
     co_await http.stop();
   });
 }

@@ -19,6 +19,7 @@ constexpr std::size_t usual_head_bytes = 192;
 constexpr std::size_t line_part_bytes_max = 2 * api::JsonEventCache::event_bytes_max;
 constexpr std::string_view line_begin = R"({"result":)";
 constexpr std::string_view line_close = "}\n";
+constexpr std::string_view keep_alive_method = "/etcdserverpb.Lease/LeaseKeepAlive";
 
 // Returns the size of `reply` in JSON. It encodes the reply piece by piece and discards the text, so it needs little
 // memory.
@@ -222,7 +223,9 @@ net::HttpResponse open_json_stream(service::Boundary& services, api::JsonEventCa
                                    std::string messages, service::CallContext context) {
   net::HttpResponse response =
       json_response(std::make_shared<JsonStream>(services, events, method, std::move(messages), std::move(context)));
-  response.is_endless = true;
+  // The request's body already holds all its lease renewals, so that stream ends once they are answered. A stopping
+  // server must finish it like any other request.
+  response.is_endless = method.name != keep_alive_method;
   return response;
 }
 

@@ -59,7 +59,7 @@ void PartedAnswer::stop() {
   is_stopped_ = true;
   // The part that is under way is sent to its end: without it the client could not tell where the body ends.
   if (is_writing_) place_.deadline.arm(std::min(options_.end_timeout, options_.write_timeout));
-  finish();
+  if (response_.is_endless) finish();
 }
 
 void PartedAnswer::finish() {

@@ -41,7 +41,9 @@ class PartedAnswer final : public HttpBodyWriter {
 
   // True when the client took all of it, so that the connection may serve another request.
   Awaitable<bool> run();
-  // The server stops: cancels the body's coroutine, and ends the body in order.
+  // Call this when the server stops. It cancels the coroutine of an endless body, and ends that body in order. Any
+  // other body runs to its end, because a client would take an orderly end for a complete response. From now on, a
+  // client has only `end_timeout` to take each part.
   void stop();
 
   Awaitable<void> write(std::string part) override;

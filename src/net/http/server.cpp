@@ -74,7 +74,7 @@ class HttpServer::Session : public HttpServer::Hook {
   [[nodiscard]] bool is_dismissed() const { return buffers_.part().is_dismissed(); }
   void end() { abort_connection(stream_.socket()); }
   void time_out() { deadline_.expire(); }
-  // Ends an answer that is written in parts. Any other runs to its end.
+  // Ends an endless answer. Any other runs to its end.
   void stop_parts() {
     if (parts_ != nullptr) parts_->stop();
   }

@@ -81,8 +81,8 @@ class HttpServer final : public StreamHandler {
   void begin_drain() { is_draining_ = true; }
   // Undoes begin_drain(), if end_idle() was not called yet.
   void end_drain() { is_draining_ = false; }
-  // After begin_drain(): closes idle connections, and ends the bodies that are written in parts. A client may be
-  // sending a request on an idle one at this very moment.
+  // After begin_drain(): closes idle connections, and ends the endless bodies. A client may be sending a request on
+  // an idle one at this very moment.
   void end_idle();
   // Ends the connections that the share of the clients has dismissed.
   void end_dismissed();
