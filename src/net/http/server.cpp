@@ -74,7 +74,7 @@ class HttpServer::Session : public HttpServer::Hook {
   [[nodiscard]] bool is_dismissed() const { return buffers_.part().is_dismissed(); }
   void end() { abort_connection(stream_.socket()); }
   void time_out() { deadline_.expire(); }
-  // Ends an endless answer. Any other runs to its end.
+  // Ends the current response if it is an unbounded stream, such as a watch. Any other response is sent completely.
   void stop_parts() {
     if (parts_ != nullptr) parts_->stop();
   }
