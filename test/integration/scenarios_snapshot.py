@@ -135,14 +135,18 @@ def scenario_installed_under_load(context):
     rng = random.Random(3)
     with Cluster(context, environment={**SMALL_LOG, SECRET: make_secret(context)}) as cluster:
         cluster.start()
-        seen = 0
         with Load(cluster, seed=5) as load:
-            for number in range(3 if harness.SANITIZER else 6):  # a sanitizer makes the larger snapshots too slow
+            for number in range(3 if harness.SANITIZER else 6):  # A sanitizer makes each round several times slower.
                 away = cluster.members[number % 3]
                 away.kill()
                 wait_for("another leader", lambda a=away: (found := cluster.leader()) is not None and found is not a, 10)
-                fill(cluster, next(m for m in cluster.members if m is not away), 24, rng)
-                seen += installed(away)
+                present = next(m for m in cluster.members if m is not away)
+                fill(cluster, present, 24, rng)
+                # Without a compaction, each snapshot would be 24 MiB larger than the one before. On a busy machine, the load would
+                # then overrun the smallest log during every transfer, and the member would never catch up.
+                revision = present.ask("/v3/kv/range", {"key": b64("last")}).json["header"]["revision"]
+                reply = present.ask("/v3/kv/compaction", {"revision": revision, "physical": True})
+                check(reply.status == 200 or b"has been compacted" in reply.body, f"{reply}")
                 away.start()
                 cluster.wait_ready(seconds=40)
         print(f"    {load.verify()}")
