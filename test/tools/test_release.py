@@ -128,12 +128,12 @@ class LastVersion(InFolder):
     def version(self, number):
         return self.commit("CMakeLists.txt", f"project(whitewater VERSION {number} LANGUAGES C CXX)\n")
 
-    def record(self, commit, result="passed"):
-        self.commit("test/nightly.txt", format_record({"release": Entry(commit, 30, result, "2026")}, all_rows(ROOT)))
+    def record(self, commit, result="passed", row="release"):
+        self.commit("test/nightly.txt", format_record({row: Entry(commit, 30, result, "2026")}, all_rows(ROOT)))
 
-    def last(self):
-        script = 'set -euo pipefail; log_dir=.; source "$0/image.sh"; source "$0/upgrade.sh"; last_version_commit'
-        return subprocess.check_output(["bash", "-c", script, ROOT / "tools/dev"], cwd=self.root, text=True, timeout=50).strip()
+    def last(self, function="last_version_commit"):
+        script = 'set -euo pipefail; log_dir=.; debian_version() { :; }; for name in image upgrade checks; do source "$0/$name.sh"; done; "$1"'
+        return subprocess.check_output(["bash", "-c", script, ROOT / "tools/dev", function], cwd=self.root, text=True, timeout=50).strip()
 
     def test_it_is_the_last_pass_of_another_version(self):
         first = self.version("1.5.0")
@@ -150,6 +150,14 @@ class LastVersion(InFolder):
         self.assertEqual(self.last(), final)
         self.version("1.6.1")
         self.assertEqual(self.last(), following)
+
+    def test_linters_start_from_the_later_of_the_last_version_and_the_row_lint(self):
+        earlier, released = self.version("1.4.0"), self.version("1.5.0")
+        self.record(released)
+        later = self.version("1.6.0")
+        for linted, expected in (("-", released), (earlier, released), ("0123456789ab", released), (later, later)):
+            self.record(linted, row="lint")
+            self.assertEqual(self.last("last_linted_commit"), expected, linted)
 
 
 if __name__ == "__main__":

@@ -55,9 +55,18 @@ check_formatting() {
   say "clang-format: ${#files[@]} files"
 }
 
+# Prints the newest commit at which all files are known to have passed the linters: that of the last version, or a later one at which the
+# row `lint` has passed. After a change that touches most files, recording that row makes CI short again.
+last_linted_commit() {
+  local released linted
+  released=$(last_version_commit)
+  linted=$(sed -nE 's/^lint +([0-9a-f]+) .*/\1/p' test/nightly.txt)
+  if git merge-base --is-ancestor "$released" "$linted" 2>/dev/null; then echo "$linted"; else echo "$released"; fi
+}
+
 # With the commands of the preset dev, which compiles each file for itself.
 check_with_commands() {
-  (configure_preset dev) && cmake --build build/dev --target generated_sources >/dev/null && python3 "$1" --build-dir build/dev --since "$(last_version_commit)"
+  (configure_preset dev) && cmake --build build/dev --target generated_sources >/dev/null && python3 "$1" --build-dir build/dev --since "$(last_linted_commit)"
 }
 
 # python_tests ARGUMENT...: runs Python's unittest. With CI=true a skipped test fails.
