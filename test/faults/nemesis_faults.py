@@ -247,9 +247,9 @@ def full_volume(stage: Stage, rng: random.Random) -> Steps:
         victims = [member for member in stage.members if member is not leader]
     victims = [member for member in victims if member not in stage.now.joining]  # one that cannot make its first files rightly ends
     # A member frees its reserve only at the beginning of a start. If the volume fills later in that start, the member exits, and the
-    # next start frees the reserve (docs/internals/log-format.md). A member with a damaged log stays up instead, until it is repaired.
+    # next start frees the reserve (docs/internals/log-format.md). The repair of a damaged log is part of the start.
     deadline = time.monotonic() + START_SECONDS
-    while (starting := set(filter(stage.is_starting, set(victims) - stage.now.bad_log))) and time.monotonic() < deadline:
+    while (starting := set(filter(stage.is_starting, victims))) and time.monotonic() < deadline:
         stage.sleep(0.1)
     victims = [member for member in victims if member not in starting]
     if not victims:
