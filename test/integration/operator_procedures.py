@@ -94,6 +94,10 @@ def grow(site: Site) -> None:
         site.write_peers(machine)
         if not site.forgets(f"start {machine.name}"):
             site.start(machine)
+    # The manual checks the new members before it restarts the old ones. That matters if the restart takes the whole cluster down, because
+    # a machine that ran alone would then find no other cluster, and would serve its own (docs/guarantees.md, "Where they end").
+    if len(old) == 1:
+        site.await_contact(site.others(*old))
     spread_peers(site, old)
 
 

@@ -117,6 +117,12 @@ class Site:
         while time.monotonic() < deadline and any(machine.is_running() and not machine.serving_cluster() for machine in machines):
             time.sleep(0.2)
 
+    def await_contact(self, machines: list[Machine], seconds: float = 10) -> None:
+        """Gives the members time to find the application's cluster, and goes on without a failure if they do not. They then log its id."""
+        cluster_id, deadline = f"{self.writer.cluster_id:016x}", time.monotonic() + seconds * harness.slowdown()
+        while time.monotonic() < deadline and any(one.is_running() and cluster_id not in one.log.read_text(errors="replace") for one in machines):
+            time.sleep(0.2)
+
     def require_service(self, machines: list[Machine]) -> None:
         for machine in machines:
             wait_for(f"{machine.name} serves", machine.serving_cluster, PATIENCE_SECONDS, 0.2)
