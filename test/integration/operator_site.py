@@ -111,17 +111,21 @@ class Site:
         self.move_data_aside(machine)
         self.start(machine)
 
-    def await_service(self, machines: list[Machine], seconds: float = 10) -> None:
-        """Gives the members time to serve, and goes on without a failure if they do not."""
+    @staticmethod
+    def _await_each(machines: list[Machine], is_done: Callable[[Machine], object], seconds: float) -> None:
+        """Waits until `is_done` holds for each machine that runs, and goes on without a failure when the time is up."""
         deadline = time.monotonic() + seconds * harness.slowdown()
-        while time.monotonic() < deadline and any(machine.is_running() and not machine.serving_cluster() for machine in machines):
+        while time.monotonic() < deadline and any(machine.is_running() and not is_done(machine) for machine in machines):
             time.sleep(0.2)
 
+    def await_service(self, machines: list[Machine], seconds: float = 10) -> None:
+        """Gives the members time to serve."""
+        self._await_each(machines, Machine.serving_cluster, seconds)
+
     def await_contact(self, machines: list[Machine], seconds: float = 10) -> None:
-        """Gives the members time to find the application's cluster, and goes on without a failure if they do not. They then log its id."""
-        cluster_id, deadline = f"{self.writer.cluster_id:016x}", time.monotonic() + seconds * harness.slowdown()
-        while time.monotonic() < deadline and any(one.is_running() and cluster_id not in one.log.read_text(errors="replace") for one in machines):
-            time.sleep(0.2)
+        """Gives the members time to find the application's cluster. A member logs that cluster's id when it has found it."""
+        cluster_id = f"{self.writer.cluster_id:016x}"
+        self._await_each(machines, lambda machine: cluster_id in machine.log.read_text(errors="replace"), seconds)
 
     def require_service(self, machines: list[Machine]) -> None:
         for machine in machines:
