@@ -19,14 +19,21 @@ constexpr std::size_t bytes_per_timeout = 128UL << 10;
 // accept entries, and one of them must be fit to lead. Otherwise resigning would only stop reads, and interrupt any
 // snapshot that a follower is receiving.
 bool can_others_go_on(const core::Node& node, const SicknessFsm& sickness) {
+  const std::vector<core::Member>& voters = node.configuration().voters;
+  // A follower that does not respond to this leader still counts if it responds to another voter. Its store is then not
+  // known to be intact, so the rules below treat it like a follower with a damaged store.
+  const auto is_running = [&](core::NodeId id) {
+    return node.is_there(id) || std::ranges::any_of(voters, [&](const core::Member& witness) {
+             return node.is_there(witness.id) && sickness.reaches(witness.id, id);
+           });
+  };
   // Determine which followers could accept entries from a new leader. is_writing() needs a follower's periodic health
   // reports. A follower with a damaged store may send none, although it can still vote and append entries, so it is
   // exempt from is_writing().
   const auto takes_entries = [&](core::NodeId id) {
-    return id != node.id() && node.is_there(id) && !node.has_full_log(id) &&
+    return id != node.id() && is_running(id) && !node.has_full_log(id) &&
            (sickness.is_writing(id) || !node.has_whole_store(id));
   };
-  const std::vector<core::Member>& voters = node.configuration().voters;
   // The newest committed entries may have reached only a follower with a damaged store, so that every intact follower
   // lags. That follower can win an election, pass the entries on and hand over, but it cannot send a snapshot.
   const bool has_damaged_follower = std::ranges::any_of(

@@ -262,6 +262,16 @@ bool SicknessFsm::is_short(core::NodeId member, std::uint32_t core::Pulse::* tim
   return pulse && base::milliseconds((*pulse).*time_ms) <= election_timeout_ / 2;
 }
 
+bool SicknessFsm::reaches(core::NodeId witness, core::NodeId member) const {
+  const auto peer = peers_.find(witness);
+  if (peer == peers_.end()) return false;
+  const std::optional<core::Pulse>& pulse = peer->second.pulse;
+  // A health report lists a silent member as late only if a majority responds much faster. So the list proves nothing
+  // if the witness has lost the majority, or if its link to this member is slow.
+  if (!pulse || pulse->symptom == Symptom::cut_off || delay_of(peer->second) >= heartbeat_interval_) return false;
+  return !contains(pulse->late, member);
+}
+
 void SicknessFsm::on_peer_gone(core::NodeId member) {
   if (const auto peer = peers_.find(member); peer != peers_.end()) peer->second.pulse.reset();
 }

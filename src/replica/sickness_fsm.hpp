@@ -73,6 +73,9 @@ class SicknessFsm {
   // been pending for long. is_up_to_date() returns true if its store does not lag far behind the commit index.
   [[nodiscard]] bool is_writing(core::NodeId member) const { return is_short(member, &core::Pulse::write_age_ms); }
   [[nodiscard]] bool is_up_to_date(core::NodeId member) const { return is_short(member, &core::Pulse::lag_ms); }
+  // Returns true if the last health report of `witness` shows that `member` responds to it. Returns false if `member`
+  // does not respond, or if the report cannot tell.
+  [[nodiscard]] bool reaches(core::NodeId witness, core::NodeId member) const;
 
  private:
   struct Sample {

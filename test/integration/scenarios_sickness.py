@@ -249,6 +249,30 @@ def scenario_small_mtu_and_a_restart(context):
             context.figure("writes go on after", f"{time.monotonic() - began:.1f} s")
 
 
+def scenario_small_mtu_and_a_cut_link(context):
+    """S161: the leader also steps down if it reaches only one follower, while the followers reach each other."""
+    with started(context) as (cluster, network, leader, (reached, cut_off)):
+        with network.dropped((leader, cut_off), (cut_off, leader)), network.narrowed(1000, *ways_of(cluster, leader)), \
+                contextlib.closing(RawGrpc(leader)) as client:
+            began = time.monotonic()
+            client.call("KV/Put", field(1, b"lost") + field(2, bytes(5000)))
+            cluster.put("large", "w" * 5000, via=reached, seconds=25)
+            context.figure("writes go on after", f"{time.monotonic() - began:.1f} s")
+
+
+def scenario_small_mtu_and_a_dead_follower(context):
+    """S162: the leader stays if the follower that it cannot reach is down. No other leader could commit, and reads still work."""
+    with started(context) as (cluster, network, leader, (_, dead)):
+        cluster.put("before", "the fault", via=leader)
+        first_term = term(leader)
+        with network.narrowed(1000, *ways_of(cluster, leader)), contextlib.closing(RawGrpc(leader)) as client:
+            dead.kill()
+            client.call("KV/Put", field(1, b"lost") + field(2, bytes(5000)))
+            time.sleep(8)  # This is longer than a leader waits before it steps down.
+            check(term(leader) == first_term and cluster.leader_now() is leader, "the leader has stepped down")
+            check(cluster.get("before", via=leader) == "the fault", "the leader serves no reads")
+
+
 @contextlib.contextmanager
 def started_with_a_damaged_store(context):
     """Yields a cluster, its network, its leader, a follower whose damaged store is not repaired, and the intact follower."""

@@ -94,6 +94,16 @@ TEST_CASE("S161: a leader resigns if its newest commit has reached only a follow
   CHECK(leader.run(20 * leader.timeout));
 }
 
+TEST_CASE("S161: a leader resigns if a follower that it cannot reach responds to the other follower") {
+  Leader leader;
+  leader.sickness.on_tick(leader.now, leader.node.configuration(), {});
+  leader.pulses.erase(3);
+  leader.pulses[2].lag_ms = GENERATE(0, 60'000);  // The newest commit may have reached only the unreachable follower.
+  leader.propose();
+  leader.persist_all();
+  CHECK(leader.run(20 * leader.timeout));
+}
+
 TEST_CASE("S162: a leader stays if the only follower with an intact store needs a snapshot") {
   Leader leader;
   leader.sickness.on_tick(leader.now, leader.node.configuration(), {});
@@ -125,7 +135,10 @@ TEST_CASE("S162: a leader stays while it is idle, while it makes progress, and w
     }
   }
   SECTION("an election would not help") {
-    SECTION("the others are no majority") { leader.pulses.erase(3); }
+    SECTION("the others are no majority") {
+      leader.pulses.erase(3);
+      leader.pulses[2].late = {core::NodeId(3)};
+    }
     SECTION("a disk stands still") { leader.pulses[3].write_age_ms = 60'000; }
     SECTION("all others are far behind") { leader.pulses[2].lag_ms = leader.pulses[3].lag_ms = 60'000; }
     SECTION("their logs are full") { leader.status.room_bytes = 0; }

@@ -120,6 +120,36 @@ TEST_CASE("a leader that pauses again and again, or has slow links, hands over o
   CHECK(ward.members[0].symptom() == well);
 }
 
+TEST_CASE("S161: a member learns from a peer that a member behind a cut link still runs") {
+  Ward ward(GENERATE(3, 5));
+  ward.run(seconds(3));
+  ward.delay = [](std::size_t from, std::size_t to) {
+    return std::min(from, to) == 0 && std::max(from, to) == 2 ? lost : base::Duration(0);
+  };
+  ward.run(seconds(3));
+  CHECK(ward.members[0].reaches(NodeId(2), NodeId(3)));
+  CHECK_FALSE(ward.members[0].reaches(NodeId(3), NodeId(2)));
+}
+
+TEST_CASE("S162: no peer seems to reach a member that is down, however slow or isolated that peer is") {
+  const auto [count, link_ms] =
+      GENERATE(std::pair(3UL, 0), std::pair(3UL, 40), std::pair(3UL, 150), std::pair(3UL, 400), std::pair(5UL, 0));
+  Ward ward(count);
+  ward.run(seconds(3));
+  // Member 1 reaches only member 0, which is no majority of five.
+  ward.runs = [](std::size_t i) { return i != 2; };
+  ward.delay = [time = milliseconds(link_ms)](std::size_t from, std::size_t to) {
+    return from + to == 1 ? time : from == 1 || to == 1 ? lost : base::Duration(0);
+  };
+  // A leader resigns only after three seconds in which the others could go on.
+  ward.run(seconds(2));
+  for (int step = 0; step < 200; ++step) {
+    ward.run(milliseconds(100));
+    INFO(count << " members, " << link_ms << " ms, step " << step);
+    REQUIRE_FALSE(ward.members[0].reaches(NodeId(2), NodeId(3)));
+  }
+}
+
 TEST_CASE("a leader that has resigned is sick for a minute, and for twice as long after the next time") {
   Ward ward;
   for (const int lasting : {60, 120}) {
