@@ -9,12 +9,14 @@ import pathlib
 import select
 import shutil
 import signal
+import struct
 import subprocess
 import time
 import types
 from collections.abc import Callable, Iterable, Iterator
 from typing import NamedTuple
 
+import damage
 import netns
 from disk import Disk
 from etcd_programs import ENVIRONMENT as CLIENTS_ENVIRONMENT, endpoints
@@ -36,6 +38,13 @@ OPTIONS = {**ENVIRONMENT, **QUICK, "WHITEWATER_LOG_BUDGET_BYTES": f"{LOG_MEGABYT
 
 def names(members: Iterable[Member]) -> str:
     return ", ".join(sorted(member.name for member in members))
+
+
+def may_need_snapshot(log: list[damage.Segment], donor: list[damage.Segment]) -> bool:
+    """Returns true if `log` ends before the newest segment of `donor` begins.
+
+    The log budget is so small here that a leader releases all older segments, even if an absent member still needs them."""
+    return bool(log and donor) and max(log[-1].last_index + 1, log[-1].base_index) < donor[-1].base_index
 
 
 class Host(NamedTuple):
@@ -320,8 +329,16 @@ class Stage:
         check(not failure, f"no progress: no {what} for {PROGRESS_SECONDS} s, although {'each' if of_each else 'one'} of {names(members)} "
               f"must serve ({failure})")
 
+    def _note_members_behind(self) -> None:
+        """A member with a damaged store can pass on only the entries that its log still holds, because it cannot send a snapshot."""
+        for donor, member in itertools.product(self.now.bad_store - self.now.bad_log, self.volumes):
+            with contextlib.suppress(FileNotFoundError, struct.error):  # A segment file is being created or replaced.
+                if member is not donor and may_need_snapshot(damage.segments(self.data(member)), damage.segments(self.data(donor))):
+                    self.now.behind.add(member)
+
     def expect_progress(self) -> None:
         """Whatever is promised now."""
+        self._note_members_behind()
         members, of_each = self.now.promise()
         for what in () if not members else ("read",) if self.now.full else ("write", "read"):
             self.expect(what, members, of_each)

@@ -15,8 +15,8 @@ from typing import NamedTuple
 from harness import Failure, check
 
 BLOCK_BYTES = 4096
-SEGMENT_HEADER = struct.Struct("<40xQ8xQ")  # sequence, first_live
-BATCH_HEADER = struct.Struct("<4s4xIIQ24xQ16xI20x")  # magic, length_bytes, payload_bytes, segment_sequence, first_live, entry_count
+SEGMENT_HEADER = struct.Struct("<40xQ8xQ8xQ")  # sequence, first_live, base_index
+BATCH_HEADER = struct.Struct("<4s4xIIQ24xQ8xQI20x")  # magic, length_bytes, payload_bytes, segment_sequence, first_live, first_index, entry_count
 
 
 class Place(NamedTuple):
@@ -35,7 +35,9 @@ class Segment:
     path: pathlib.Path
     sequence: int
     first_live: int  # the highest that it announces
+    base_index: int  # the index of its first entry
     batches: list[Batch]
+    last_index: int = 0  # the index of its last entry, or 0 if it has none
     is_needed: bool = False
 
 
@@ -44,11 +46,13 @@ def read_segment(path: pathlib.Path) -> Segment:
         segment = Segment(path, *SEGMENT_HEADER.unpack(file.read(SEGMENT_HEADER.size)), batches=[])
         offset = BLOCK_BYTES
         while len(header := os.pread(file.fileno(), BATCH_HEADER.size, offset)) == BATCH_HEADER.size:
-            magic, length_bytes, payload_bytes, sequence, first_live, entry_count = BATCH_HEADER.unpack(header)
+            magic, length_bytes, payload_bytes, sequence, first_live, first_index, entry_count = BATCH_HEADER.unpack(header)
             if (magic, sequence) != (b"WWB1", segment.sequence) or not length_bytes:
                 break
             segment.batches.append(Batch(offset, BATCH_HEADER.size + payload_bytes, entry_count))
             segment.first_live = max(segment.first_live, first_live)
+            if entry_count:
+                segment.last_index = first_index + entry_count - 1
             offset += length_bytes
     return segment
 

@@ -5,7 +5,8 @@ import unittest
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path += [str(TESTS / "faults"), str(TESTS / "integration")]
-from stage import Condition  # noqa: E402
+from damage import Segment  # noqa: E402
+from stage import Condition, may_need_snapshot  # noqa: E402
 
 GROWING = [set("abc"), set("abcd"), set("abce"), set("abcde")]
 
@@ -41,6 +42,14 @@ class PromiseTest(unittest.TestCase):
         self.assertEqual(promise(**fault, unreachable="ab"), "one of abc")
         for unreachable in ("", "a", "b"):
             self.assertEqual(promise(**fault, unreachable=unreachable), "each of bc", unreachable)
+
+    def test_a_member_may_need_a_snapshot_only_if_it_lacks_entries_of_an_older_segment(self):
+        def log(*spans):
+            return [Segment(pathlib.Path(), number, 1, first, [], last) for number, (first, last) in enumerate(spans, 1)]
+        donor = log((1, 100), (101, 150))
+        self.assertTrue(may_need_snapshot(log((1, 99)), donor))
+        for spans in ([(1, 100)], [(1, 60), (61, 120)], [(1, 100), (101, 0)], []):
+            self.assertFalse(may_need_snapshot(log(*spans), donor), spans)
 
     def test_a_majority_must_be_one_in_each_configuration(self):
         self.assertEqual(promise(GROWING, joining="de"), "each of abc")
