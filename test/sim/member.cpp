@@ -145,6 +145,7 @@ void SimMember::start() {
   WW_ASSERT(!is_up());
   WW_ASSERT(!is_lost_);
   ++incarnation_;
+  small_segments_until_.clear();
   starting_.reset();
   mending_.reset();
   amnesia_.on_start();

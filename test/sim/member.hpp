@@ -282,6 +282,7 @@ class SimMember {
   std::size_t place_;
   base::Rng rng_;
   base::Rng repair_rng_;  // a stream of its own, so that a run without damage does not depend on it
+  std::map<std::size_t, base::Duration> small_segments_until_;  // For each member to which a call has timed out.
   base::Duration clock_offset_;
   std::int64_t clock_drift_ppm_ = 0;
 

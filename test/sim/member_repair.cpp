@@ -12,6 +12,9 @@ namespace whitewater::sim {
 namespace {
 
 constexpr base::Duration question_timeout = base::milliseconds(300);
+// After a call has timed out, rpc::Client uses small TCP segments for that member, which pass a link with a wrong MTU.
+constexpr base::Duration small_segments_time = base::seconds(60);
+constexpr std::size_t small_segment_bytes = 536;
 constexpr base::Duration busy_store_pause = base::milliseconds(5);
 constexpr base::Duration unanswered_pause = base::milliseconds(20);
 
@@ -142,10 +145,15 @@ void SimMember::ask(const repair::Ask& ask, OnAnswer on_answer) {
                            });
     return;
   }
-  world_.scheduler.after(question_timeout, [end] { end(std::nullopt); });
-  world_.network.call(position_, to, [this, to, question, on_bytes] {
-    world_.ask(to, position_, question, [this, to, on_bytes](std::string bytes) {
-      const std::size_t size = bytes.size();
+  world_.scheduler.after(question_timeout, [this, to, waiting, end, run = incarnation_] {
+    if (run == incarnation_ && *waiting) small_segments_until_[to] = world_.scheduler.now() + small_segments_time;
+    end(std::nullopt);
+  });
+  const std::size_t packet_bytes_max =
+      world_.scheduler.now() < small_segments_until_[to] ? small_segment_bytes : SIZE_MAX;
+  world_.network.call(position_, to, [this, to, question, on_bytes, packet_bytes_max] {
+    world_.ask(to, position_, question, [this, to, on_bytes, packet_bytes_max](std::string bytes) {
+      const std::size_t size = std::min(bytes.size(), packet_bytes_max);
       world_.network.call(to, position_, [on_bytes, bytes = std::move(bytes)] { on_bytes(bytes); }, size);
     });
   });
