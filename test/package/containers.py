@@ -1,6 +1,7 @@
 """Docker for the check of the packages: images of bare machines, and containers on a network of their own. A Site removes what it made."""
 import os
 import pathlib
+import shlex
 import subprocess
 import sys
 import uuid
@@ -46,9 +47,9 @@ class Shell:
     def __init__(self, *prefix):
         self.prefix = prefix
 
-    def sh(self, script, seconds=120, stdin="", check=True):
+    def sh(self, script, seconds=120, check=True):
         """What it prints on both streams."""
-        return run([*self.prefix, "sh", "-ec", f"exec 2>&1\n{script}"], seconds, stdin=stdin, check=check).stdout
+        return run([*self.prefix, "sh", "-ec", f"exec 2>&1\n{script}"], seconds, check=check).stdout
 
     def start(self, name, command):
         """In the background, with /tmp/NAME.log and /tmp/NAME.pid."""
@@ -59,12 +60,13 @@ class Shell:
                 "for _ in $(seq 300); do grep -qs '^State:.[^Z]' /proc/$pid/status || exit 0; sleep 0.1; done; exit 1")
 
     def write(self, path, text):
-        self.sh(f"cat > {path}", stdin=text)
+        """Passes the text as an argument, because `kubectl exec -i` sometimes loses a short input."""
+        self.sh(f"printf %s {shlex.quote(text)} > {path}")
 
 
 class Container(Shell):
     def __init__(self, name):
-        super().__init__("docker", "exec", "--interactive", name)
+        super().__init__("docker", "exec", name)
         self.name = name
         self.address = run(["docker", "inspect", "--format", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", name], 30).stdout.strip()
 

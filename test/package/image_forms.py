@@ -103,7 +103,7 @@ class PackagedChart(Installation):
 
     def __init__(self, package, image):
         self.package, self.image, self.chart = os.fspath(package), image, Chart("whitewater-package-check")
-        self.client = Shell("kubectl", "--context", self.chart.kube.context, "-n", self.chart.kube.namespace, "exec", "-i", "client", "--")
+        self.client = Shell("kubectl", "--context", self.chart.kube.context, "-n", self.chart.kube.namespace, "exec", "client", "--")
 
     def deploy(self, *values):
         repository, tag = self.image.rsplit(":", 1)
