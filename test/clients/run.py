@@ -146,13 +146,13 @@ class Pair:
 
 
 def run_rows(arguments, folder):
-    """Returns the runs of each row. The longest rows begin first, so that they do not run alone at the end."""
+    """Returns the runs of each row."""
     results = {row.name: [] for row in arguments.rows}
     waiting, running, began, next_start = list(arguments.rows), [], time.monotonic(), 0
     try:
         while waiting or running:
-            if waiting and len(running) < arguments.jobs and time.monotonic() >= next_start:
-                waiting.remove(row := max(waiting, key=lambda row: row.seconds))
+            if time.monotonic() >= next_start and (row := table.next_row(waiting, [pair.row for pair in running], results, arguments.jobs)):
+                waiting.remove(row)
                 running.append(Pair(row, folder / row.name / f"run-{len(results[row.name]) + 1}", arguments))
                 next_start = time.monotonic() + STAGGER_SECONDS
             for pair in [pair for pair in running if pair.is_over()]:

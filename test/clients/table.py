@@ -39,6 +39,11 @@ class Row:
     recovery_seconds: int = 20  # for which the calls go on after the fault
     deadlines: tuple = DEADLINES
 
+    @property
+    def delays_packets(self):
+        """The test itself carries the delayed packets, at real-time priority, so these rows take CPU from all others."""
+        return self.fault in ("delay", "slow-then-stop")
+
 
 def network_rows(name, fault, seconds, amount, *places, **more):
     """A place is "clients", or the links and the victim, as in "both-leader"."""
@@ -120,6 +125,20 @@ def is_decided(runs):
     if any(run.is_crash for run in runs) or len(runs) - len(results) >= 2:
         return True
     return len(results) >= 2 or (len(results) == 1 and not results[0].excess())
+
+
+def next_row(waiting, running, results, jobs):
+    """The waiting row that may begin now, or None. `results` maps the name of a row to its runs so far.
+
+    A busy machine is the usual cause of a run without a result, so such a row is repeated alone, after all others. Only one job in five
+    may delay packets. These rows begin first, and then the longest ones, so that neither kind runs by itself at the end."""
+    def needs_the_machine(row):
+        return any(run.error for run in results[row.name])
+    if len(running) >= jobs or any(map(needs_the_machine, running)):
+        return None
+    may_delay = sum(row.delays_packets for row in running) < max(1, jobs // 5)
+    rows = [row for row in waiting if not needs_the_machine(row) and (may_delay or not row.delays_packets)]
+    return max(rows if rows or running else waiting, key=lambda row: (row.delays_packets, row.seconds), default=None)
 
 
 def failed_cells(runs):

@@ -1,4 +1,5 @@
 """The judge of ./dev clients-test. If it allowed too much, the table would pass in silence."""
+import collections
 import pathlib
 import sys
 import unittest
@@ -57,6 +58,38 @@ class JudgeTest(unittest.TestCase):
 
     def test_rows_have_names_of_their_own(self):
         self.assertEqual(len({row.name for row in table.ROWS}), len(table.ROWS))
+
+
+class ScheduleTest(unittest.TestCase):
+    SHORT, LONG = table.Row("short", "none", 20), table.Row("long", "outage", 300)
+    DELAY, OTHER_DELAY = table.Row("delay", "delay", 30), table.Row("other-delay", "slow-then-stop", 30)
+    VOID, WORSE = table.Row("void", "outage", 600), table.Row("worse", "outage", 40)
+
+    def next_row(self, waiting, running=(), jobs=5):
+        results = collections.defaultdict(list, void=[Run(error="late")], worse=[run((0, 1, 0))])
+        return table.next_row(waiting, running, results, jobs)
+
+    def test_delays_begin_first_and_then_the_longest_row(self):
+        self.assertEqual(self.next_row([self.SHORT, self.LONG, self.DELAY]), self.DELAY)
+        self.assertEqual(self.next_row([self.SHORT, self.LONG]), self.LONG)
+
+    def test_no_more_rows_run_than_there_are_jobs(self):
+        self.assertIsNone(self.next_row([self.SHORT], [self.LONG], jobs=1))
+
+    def test_one_job_in_five_delays_packets(self):
+        self.assertEqual(self.next_row([self.DELAY, self.SHORT], [self.OTHER_DELAY]), self.SHORT)
+        self.assertIsNone(self.next_row([self.DELAY], [self.OTHER_DELAY]))
+        self.assertEqual(self.next_row([self.DELAY], [self.OTHER_DELAY], jobs=10), self.DELAY)
+        self.assertEqual(self.next_row([self.DELAY], jobs=1), self.DELAY)
+
+    def test_a_row_without_a_result_is_repeated_alone_at_the_end(self):
+        self.assertEqual(self.next_row([self.VOID, self.SHORT]), self.SHORT)
+        self.assertIsNone(self.next_row([self.VOID], [self.SHORT]))
+        self.assertEqual(self.next_row([self.VOID]), self.VOID)
+        self.assertIsNone(self.next_row([self.SHORT], [self.VOID]))
+
+    def test_a_worse_row_is_repeated_beside_others(self):
+        self.assertEqual(self.next_row([self.WORSE], [self.SHORT]), self.WORSE)
 
 
 if __name__ == "__main__":
