@@ -77,8 +77,8 @@ def check_machine(arguments):
     for program, package in (("nft", "nftables"), ("node", "nodejs"), ("go", "golang-go")):
         if not shutil.which(program, path=netns.PATH):
             raise Skip(f"{program} is missing; on Debian ./dev clients-test installs it ({package})")
-    for device, faults in (("/dev/net/tun", ("delay", "slow-then-stop")), ("/dev/loop-control", ("disk",))):
-        if not os.access(device, os.W_OK) and (rows := [row.name for row in arguments.rows if row.fault in faults]):
+    for device, needs_it in (("/dev/net/tun", lambda row: row.delays_packets), ("/dev/loop-control", lambda row: row.fault == "disk")):
+        if not os.access(device, os.W_OK) and (rows := [row.name for row in arguments.rows if needs_it(row)]):
             raise Skip(f"{device} is missing, which these rows need: {', '.join(rows)}")
     if not os.path.exists(side.PYTHON) or subprocess.run([side.PYTHON, "-c", "import etcd3"], capture_output=True).returncode:
         raise Skip(f"{side.PYTHON} has no library etcd3; on Debian ./dev clients-test installs it (python3-etcd3)")
